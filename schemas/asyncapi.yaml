@@ -345,7 +345,7 @@ channels:
         $ref: '#/components/messages/alert.resolved'
   leads:
     address: leads
-    description: Events of leads, claims, visits, opportunities, complaints and contacts. Key customer_key.
+    description: Events of leads, claims, visits, opportunities, complaints and contacts. Key customer_key; purchases and sales from Tallyworks in blocks.
     bindings:
       kafka:
         bindingVersion: 0.5.0
@@ -355,6 +355,10 @@ channels:
           cleanup.policy:
             - delete
     messages:
+      purchases.block:
+        $ref: '#/components/messages/purchases.block'
+      sales.block:
+        $ref: '#/components/messages/sales.block'
       complaint.opened:
         $ref: '#/components/messages/complaint.opened'
       complaint.replied:
@@ -2447,6 +2451,26 @@ components:
           maxItems: 65536
           items:
             $ref: ./internal/turn.schema.json
+    purchases.block:
+      name: purchases.block
+      contentType: application/json
+      payload:
+        schemaFormat: application/schema+json;version=2020-12
+        schema:
+          type: array
+          maxItems: 65536
+          items:
+            $ref: ./internal/purchase.schema.json
+    sales.block:
+      name: sales.block
+      contentType: application/json
+      payload:
+        schemaFormat: application/schema+json;version=2020-12
+        schema:
+          type: array
+          maxItems: 65536
+          items:
+            $ref: ./internal/sale.schema.json
     activities.block:
       name: activities.block
       contentType: application/json

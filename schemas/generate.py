@@ -29,7 +29,8 @@ MAX_EXAMPLE = 4000  # C17 promises 4095 characters of a literal
 
 # Which keyword may stand where; the value is the type that its own value must have.
 ANNOTATIONS = {'title': str, 'description': str, 'x-unit': str}
-REFERENCE = {**ANNOTATIONS, '$ref': str, 'x-c-name': str, 'x-reason': str, 'x-apart': bool}
+REFERENCE = {**ANNOTATIONS, '$ref': str, 'x-c-name': str, 'x-reason': str, 'x-apart': bool,
+             'x-since': int, 'x-before': dict}
 KEYWORDS = {
 	'integer': {'minimum': int, 'maximum': int},
 	'boolean': {},
@@ -130,6 +131,8 @@ def check_keywords(path, pointer, node, root=False):
 			check_keywords(path, '%s/%s/%s' % (pointer, group, name), inner)
 	if 'items' in node:
 		check_keywords(path, pointer + '/items', node['items'])
+	if 'x-before' in node:
+		check_keywords(path, pointer + '/x-before', node['x-before'])
 
 
 def check_values(path, pointer, node):
@@ -180,11 +183,9 @@ class Record:
 
 	def __init__(self, name, c_name, source, like=None):
 		self.name, self.c_name, self.source, self.like = name, c_name, source, like
+		self.struct = like.struct if like else c_name
 		self.description, self.zero_absent, self.fields = '', False, []
-
-	@property
-	def struct(self):
-		return self.like.struct if self.like else self.c_name
+		self.since, self.before = 0, []  # the fields that are read below that logic version
 
 
 class Field:
@@ -272,11 +273,27 @@ class Model:
 		for name, inner in node['properties'].items():
 			at = '%s/properties/%s' % (pointer, name)
 			made.fields.append(self.field(made, path, at, name, inner, name in required))
+			self.note_before(made, path, at, inner)
 		if len(made.fields) > MAX_FIELDS:
 			refuse(path, pointer, 'more than %d fields' % MAX_FIELDS)
 		names = [field.c_name for field in made.fields]
 		if len(set(names)) != len(names):
 			refuse(path, pointer, 'two fields have the same C name')
+
+	def note_before(self, made, path, pointer, node):
+		"""What the record's last field was before x-since: the same, another one, or none."""
+		field = made.fields[-1]
+		if 'x-since' not in node:
+			made.before.append(field)
+			return
+		if field.required or '/$defs/' in pointer or made.since not in (0, node['x-since']):
+			refuse(path, pointer, 'x-since is one version, on optional fields of an event itself')
+		made.since = node['x-since']
+		if 'x-before' in node:
+			old = self.field(made, path, pointer, field.name, node['x-before'], False)
+			if (old.c_type, old.c_name) != (field.c_type, field.c_name):
+				refuse(path, pointer + '/x-before', 'must be of the same C type')
+			made.before.append(old)
 
 	def field(self, made, path, pointer, name, node, required):
 		if not re.fullmatch(r'[A-Za-z_][A-Za-z0-9_]*', name):
@@ -442,7 +459,16 @@ def field_text(record, field):
 	return '\t{ ' + ',\n\t  '.join(parts) + ' },'
 
 
-def write_table(record, out):
+def write_before(record, out):
+	"""A second table for the same struct."""
+	before = Record(record.name, record.c_name + '_before', record.source)
+	before.fields, before.struct = record.before, record.struct
+	write_table(before, out, 'static ')
+
+
+def write_table(record, out, linkage=''):
+	if record.since:
+		write_before(record, out)
 	for field in record.fields:
 		if field.choices:
 			out.append('static const struct str %s_%s_choices[] = {'
@@ -457,9 +483,11 @@ def write_table(record, out):
 	if record.zero_absent:
 		out.append('_Static_assert(sizeof(struct %s) == %d * sizeof(int64_t), "integers only");'
 		           % (record.c_name, len(record.fields)))
-	out.append('const struct record_type %s_type = {' % record.c_name)
+	out.append('%sconst struct record_type %s_type = {' % (linkage, record.c_name))
+	if record.since:
+		out.append('\t.since = %d,\n\t.before = &%s_before_type,' % (record.since, record.c_name))
 	out.append('\t.name = %s,\n\t.size = sizeof(struct %s),\n\t.fields = %s_fields,'
-	           % (c_string(record.name), owner.c_name, owner.c_name))
+	           % (c_string(record.name), owner.struct, owner.c_name))
 	out.append('\t.field_count = %d,%s\n};\n'
 	           % (len(owner.fields), '\n\t.integers = true,' if record.zero_absent else ''))
 

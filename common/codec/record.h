@@ -75,6 +75,9 @@ struct record_type {
 	const struct field *fields;
 	unsigned field_count; /* at most 64 */
 	bool integers;        /* all its fields are zero_absent */
+	/* Below this logic version the same struct is read by `before` (x-since); 0: always so. */
+	uint32_t since;
+	const struct record_type *before;
 };
 
 /* What a schema says about a record and its fields, for documents. */

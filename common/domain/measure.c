@@ -459,6 +459,39 @@ void measure_leads(int32_t day, const struct lead_figures *change, const struct 
 	put(&row, SCOPE_PAYEE, payee->payee_id, sink);
 }
 
+static void put_units_once(struct measure *row, const struct payee_scopes *payees, unsigned count,
+                           enum scope scope, const struct measure_sink *sink)
+{
+	for (unsigned i = 0; i < count; i++) {
+		struct str unit = unit_of(&payees[i], scope);
+		unsigned first = 0;
+
+		while (!str_eq(unit_of(&payees[first], scope), unit))
+			first++;
+		if (first == i)
+			put(row, scope, unit, sink);
+	}
+}
+
+void measure_purchase(int32_t day, const struct lead_figures *change,
+                      const struct whole_scopes *whole, const struct payee_scopes *payees,
+                      unsigned count, const struct measure_sink *sink)
+{
+	struct lead_figures leads = *change;
+	struct measure row = { .day = day, .leads = &leads };
+
+	put_whole(&row, whole, sink);
+	put_units_once(&row, payees, count, SCOPE_TEAM, sink);
+	put_units_once(&row, payees, count, SCOPE_CITY, sink);
+	put_units_once(&row, payees, count, SCOPE_REGION, sink);
+	for (unsigned i = 0; i < count; i++) {
+		row.team_id = payees[i].team_id;
+		row.city_id = payees[i].city_id;
+		row.region_id = payees[i].region_id;
+		put(&row, SCOPE_PAYEE, payees[i].payee_id, sink);
+	}
+}
+
 void measure_contacts(int32_t day, const struct contact_figures *change, struct str campaign_id,
                       struct str channel_id, const struct measure_sink *sink)
 {

@@ -115,6 +115,10 @@ void measure_shares(const struct change *, const struct payee_scopes *, const in
 void measure_leads(int32_t day, const struct lead_figures *, const struct whole_scopes *,
                    const struct payee_scopes *, const struct measure_sink *);
 
+/* The same for an order: each of its payees gets all, and each of their units gets it once. */
+void measure_purchase(int32_t day, const struct lead_figures *, const struct whole_scopes *,
+                      const struct payee_scopes *, unsigned count, const struct measure_sink *);
+
 /* What happened to a contact: for the company, its campaign and channel. */
 void measure_contacts(int32_t day, const struct contact_figures *, struct str campaign_id,
                       struct str channel_id, const struct measure_sink *);

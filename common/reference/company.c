@@ -45,6 +45,13 @@ struct boards reference_boards(const struct reference *ref)
 	return company ? company->boards : (struct boards){ 0, 0 };
 }
 
+bool reference_counts_customers(const struct reference *ref)
+{
+	const struct company *company = latest_company(ref);
+
+	return company && company->record.customers;
+}
+
 /* ---- keeping -------------------------------------------------------------- */
 
 static unsigned periods_of(const struct str_list *words)

@@ -175,5 +175,7 @@ struct boards {
 	unsigned periods;  /* bits 1 << enum period_kind, of those that figures are kept for */
 };
 struct boards reference_boards(const struct reference *);
+/* Does the company's newest record ask for new and repeat customers? */
+bool reference_counts_customers(const struct reference *);
 
 #endif

@@ -193,6 +193,13 @@ static void bad(struct item *item, enum reason reason, const char *path)
 	memcpy(item->fault.path, path, strlen(path) + 1);
 }
 
+/* What a logic version does not know of an event is neither checked nor part of its digest. */
+static const struct record_type *data_known(const struct input *input, const struct reads *reads)
+{
+	return reads->reference->logic_version < input->data->since ? input->data->before
+	                                                            : input->data;
+}
+
 static void decode_event(struct chunk *c, const struct message *m, const struct intake_setting *s,
                          struct reads *reads)
 {
@@ -205,7 +212,8 @@ static void decode_event(struct chunk *c, const struct message *m, const struct 
 	item->input = input_find(s->worker->inputs, envelope.event.type);
 	if (!item->input) {
 		bad(item, REASON_UNKNOWN_TYPE, "/type");
-	} else if (!envelope_data(&envelope, item->input->data, &c->memory, &item->fault)) {
+	} else if (!envelope_data(&envelope, data_known(item->input, reads), &c->memory,
+	                          &item->fault)) {
 		item->kind = ITEM_BAD;
 	} else if (!m->key.ptr || hash_partition(m->key, s->partitions) != s->partition) {
 		bad(item, m->key.ptr ? REASON_WRONG_PARTITION : REASON_WRONG_KEY, "");
@@ -269,7 +277,8 @@ static void decode_block(struct chunk *c, const struct message *m, const struct 
 /* Blocks of one kind of entry did not name it; no event is an array. */
 static bool is_old_block(const struct worker *worker, const struct message *m)
 {
-	return !worker->inputs || (worker->entries && m->value.len > 0 && m->value.ptr[0] == '[');
+	return !worker->inputs || (worker->entries && !worker->blocks_are_named &&
+	                           m->value.len > 0 && m->value.ptr[0] == '[');
 }
 
 static bool is_skipped(const struct intake_setting *s, int64_t offset)

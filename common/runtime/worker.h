@@ -198,6 +198,7 @@ struct worker {
 	 * block holds one kind of entry, named in its header tw-entry; without it, the first here. */
 	const struct input *inputs;
 	const struct input *entries;
+	bool blocks_are_named; /* they always were: what has no tw-entry is an event */
 	/* Control records of the worker's own, which tallyctl writes; NULL: there are none. */
 	const struct input *controls;
 	const struct entity *const *entities; /* ends with NULL */

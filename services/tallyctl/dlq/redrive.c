@@ -38,7 +38,7 @@ static bool is_old_entry(const struct dead_letter *letter, const struct worker *
 		if (str_ends(letter->headers[i].name, STR("specversion")))
 			return false;
 	return !worker->inputs ||
-	       (worker->entries && letter->value.len &&
+	       (worker->entries && !worker->blocks_are_named && letter->value.len &&
 	        !memmem(letter->value.ptr, letter->value.len, mark, sizeof(mark) - 1));
 }
 
