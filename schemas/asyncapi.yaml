@@ -533,6 +533,46 @@ channels:
         $ref: '#/components/messages/tallyworks.dlq.redriven'
       refused:
         $ref: '#/components/messages/refused'
+  balances:
+    address: balances
+    description: Counts and movements of stock and of partners' accounts. Key balance_id.
+    bindings:
+      kafka:
+        bindingVersion: 0.5.0
+        topic: balances
+        partitions: 8
+        topicConfiguration:
+          cleanup.policy:
+            - delete
+    messages:
+      balance.counted:
+        $ref: '#/components/messages/balance.counted'
+      balance.moved:
+        $ref: '#/components/messages/balance.moved'
+      balances.block:
+        $ref: '#/components/messages/balances.block'
+      tallyworks.timer.due:
+        $ref: '#/components/messages/tallyworks.timer.due'
+      tallyworks.reference.advanced:
+        $ref: '#/components/messages/tallyworks.reference.advanced'
+      tallyworks.logic.advanced:
+        $ref: '#/components/messages/tallyworks.logic.advanced'
+  balances_dlq:
+    address: balances.dlq
+    description: Dead letters of the topic balances, each exactly once, in the same partition number.
+    bindings:
+      kafka:
+        bindingVersion: 0.5.0
+        topic: balances.dlq
+        partitions: 8
+        topicConfiguration:
+          cleanup.policy:
+            - delete
+    messages:
+      tallyworks.dlq.redriven:
+        $ref: '#/components/messages/tallyworks.dlq.redriven'
+      refused:
+        $ref: '#/components/messages/refused'
 operations:
   orders_reads_orders:
     action: receive
@@ -684,6 +724,31 @@ operations:
     channel:
       $ref: '#/channels/campaigns_dlq'
     summary: tally-campaigns refuses an event.
+  orders_sends_balances:
+    action: send
+    channel:
+      $ref: '#/channels/balances'
+    summary: tally-orders reports what orders take from stock and owe.
+  balances_reads_balances:
+    action: receive
+    channel:
+      $ref: '#/channels/balances'
+    summary: tally-balances keeps stock and partners' accounts.
+  balances_sends_measures:
+    action: send
+    channel:
+      $ref: '#/channels/measures'
+    summary: tally-balances sends the stock at each day's start.
+  balances_sends_signals:
+    action: send
+    channel:
+      $ref: '#/channels/signals'
+    summary: tally-balances signals low stock and used credit.
+  balances_refuses:
+    action: send
+    channel:
+      $ref: '#/channels/balances_dlq'
+    summary: tally-balances refuses an event.
   workers_read_reference:
     action: receive
     channel:
@@ -1961,6 +2026,56 @@ components:
           maxItems: 65536
           items:
             $ref: ./internal/signal.schema.json
+    balances.block:
+      name: balances.block
+      contentType: application/json
+      payload:
+        schemaFormat: application/schema+json;version=2020-12
+        schema:
+          type: array
+          maxItems: 65536
+          items:
+            $ref: ./internal/balance_change.schema.json
+    balance.counted:
+      name: balance.counted
+      contentType: application/cloudevents+json
+      bindings:
+        kafka:
+          bindingVersion: 0.5.0
+          key:
+            type: string
+      payload:
+        schemaFormat: application/schema+json;version=2020-12
+        schema:
+          allOf:
+            - $ref: ./envelope.schema.json
+            - required:
+                - data
+              properties:
+                type:
+                  const: balance.counted
+                data:
+                  $ref: ./balances/balance.counted.schema.json
+    balance.moved:
+      name: balance.moved
+      contentType: application/cloudevents+json
+      bindings:
+        kafka:
+          bindingVersion: 0.5.0
+          key:
+            type: string
+      payload:
+        schemaFormat: application/schema+json;version=2020-12
+        schema:
+          allOf:
+            - $ref: ./envelope.schema.json
+            - required:
+                - data
+              properties:
+                type:
+                  const: balance.moved
+                data:
+                  $ref: ./balances/balance.moved.schema.json
     complaint.opened:
       name: complaint.opened
       contentType: application/cloudevents+json
@@ -2676,6 +2791,7 @@ components:
                 - customer_limit
                 - month_limit
                 - alert_unknown
+                - count_late
                 - poison
             tw-path:
               description: JSON pointer of what is wrong, below /data in both modes.

@@ -29,6 +29,7 @@ import embed  # noqa: E402
 PATTERNS = {
 	'id': 'no ASCII control characters, no ASCII space at either end',
 	'alert_key': 'no ASCII control characters, no ASCII space at either end',
+	'balance_id': 'no ASCII control characters, no ASCII space at either end',
 	'currency': 'three capital letters',
 	'code': 'lower-case letters, digits, underscores',
 }

@@ -20,7 +20,8 @@ COMMON = 'common.schema.json'
 DOCUMENTATION = ('envelope.schema.json',)  # checked like the others, but no C comes from it
 
 # The named patterns of common.schema.json and how the engine knows them.
-FORMS = {'id': 'FORM_ID', 'alert_key': 'FORM_ID', 'currency': 'FORM_CURRENCY', 'code': 'FORM_CODE'}
+FORMS = {'id': 'FORM_ID', 'alert_key': 'FORM_ID', 'balance_id': 'FORM_ID',
+         'currency': 'FORM_CURRENCY', 'code': 'FORM_CODE'}
 MONEY_REASON = 'bad_money'
 INT64 = (-(1 << 63), (1 << 63) - 1)
 MAX_FIELDS = 64

@@ -76,6 +76,8 @@
 	X(REASON_MONTH_LIMIT, "month_limit",                                                     \
 	  "the payee's statement has 4096 lines, or a monthly total 4096 parts", NULL)           \
 	X(REASON_ALERT_UNKNOWN, "alert_unknown", "unknown alert", "the alert was signalled")     \
+	X(REASON_COUNT_LATE, "count_late", "more than 1024 changes came after the count",        \
+	  NULL)                                                                                  \
 	X(REASON_POISON, "poison", "the record crashed its worker three times",                  \
 	  "a build that can process it runs")
 

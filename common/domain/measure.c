@@ -13,7 +13,7 @@
 /* ---- figures ------------------------------------------------------------- */
 
 /* All figures are int64_t: first what adds up, then the instants in the order of enum money. */
-#define SUMS 19
+#define SUMS 20
 #define FIGURES (SUMS + MONEY_RANKED)
 
 _Static_assert(offsetof(struct figures, order_amount_at_ms) == SUMS * sizeof(int64_t),
@@ -22,7 +22,7 @@ _Static_assert(sizeof(struct figures) == FIGURES * sizeof(int64_t),
                "figures.schema.json: one instant for each ranked money figure");
 
 /* Those of leads are made in the same way, with one instant. */
-#define LEAD_SUMS 24
+#define LEAD_SUMS 26
 
 _Static_assert(offsetof(struct lead_figures, visits_valid_at) == LEAD_SUMS * sizeof(int64_t) &&
                        sizeof(struct lead_figures) == (LEAD_SUMS + 1) * sizeof(int64_t),
@@ -438,6 +438,14 @@ void measure_product(const struct change *change, struct str product_id, int64_t
 
 	row.figures.quantity = quantity;
 	row.figures.order_amount_minor = amount_minor;
+	put(&row, SCOPE_PRODUCT, product_id, sink);
+}
+
+void measure_stock(int32_t day, struct str product_id, int64_t available,
+                   const struct measure_sink *sink)
+{
+	struct measure row = { .day = day, .figures.balance_days = available };
+
 	put(&row, SCOPE_PRODUCT, product_id, sink);
 }
 

@@ -126,5 +126,8 @@ void measure_contacts(int32_t day, const struct contact_figures *, struct str ca
 /* One line of an order. */
 void measure_product(const struct change *, struct str product_id, int64_t quantity,
                      int64_t amount_minor, const struct measure_sink *);
+/* What a location had of a product when the day began. */
+void measure_stock(int32_t day, struct str product_id, int64_t available,
+                   const struct measure_sink *);
 
 #endif

@@ -15,6 +15,7 @@
 
 #include "common/base/rc.h"
 #include "common/codec/message.h"
+#include "common/domain/balance_id.h"
 #include "common/domain/calendar.h"
 
 struct reference_store;
@@ -43,6 +44,7 @@ struct unit_defined;
 struct person_defined;
 struct plan_defined;
 struct partner_defined;
+struct product_defined;
 struct calendar_defined;
 struct deadline_defined;
 struct routing_defined;
@@ -162,6 +164,23 @@ bool reference_has_components(const struct reference *);
 bool reference_pays_partners(const struct reference *);
 /* Did any plan ever pay this role in a sale? */
 bool reference_knows_role(const struct reference *, struct str role);
+
+const struct product_defined *reference_product(const struct reference *, struct str product_id,
+                                                int64_t at_ms);
+/* Did any product ever have floors? Any product or partner a bound? Where not, orders need not ask
+ * further. */
+bool reference_has_floors(const struct reference *);
+bool reference_has_bounds(const struct reference *);
+/* The lowest price of a piece in a channel, which may be absent; 0: there is none. */
+int64_t reference_floor(const struct reference *, struct str product_id, struct str channel_id,
+                        int64_t at_ms);
+/* A product's reorder_days or a partner's credit_limit, by the record in force, else by the last
+ * that was; NO_BOUND: its balance is not watched. */
+#define NO_BOUND (-1)
+int64_t reference_bound(const struct reference *, enum balance_kind, struct str id, int64_t at_ms);
+/* Has it had one all the time since it was looked up under that pin, at that instant? */
+bool reference_bound_lasted(const struct reference *, enum balance_kind, struct str id,
+                            int64_t since_pin, int64_t since_ms, int64_t at_ms);
 
 /* The business zone at the instant: of the company's record in force, else of its newest, else UTC.
  */

@@ -204,6 +204,12 @@ static void add_defined(struct reference_store *store, enum kind kind, const str
 	if (kind == KIND_PARTNER && store->partners_offset < 0 &&
 	    ((const struct partner_defined *)record)->has_level)
 		store->partners_offset = offset;
+	if (kind == KIND_PRODUCT && store->floors_offset < 0 &&
+	    ((const struct product_defined *)record)->floors.count)
+		store->floors_offset = offset;
+	if ((kind == KIND_PRODUCT || kind == KIND_PARTNER) && store->bounds_offset < 0 &&
+	    record_bound(kind, record) != NO_BOUND)
+		store->bounds_offset = offset;
 }
 
 static void add_withdrawn(struct reference_store *store, enum kind kind, int64_t offset,
@@ -316,7 +322,10 @@ struct reference_store *reference_store_new(void)
 {
 	struct reference_store *store = memory_new(sizeof(*store));
 
-	*store = (struct reference_store){ .components_offset = -1, .partners_offset = -1 };
+	*store = (struct reference_store){ .components_offset = -1,
+		                           .partners_offset = -1,
+		                           .floors_offset = -1,
+		                           .bounds_offset = -1 };
 	arena_init(&store->memory, MEMORY_BYTES);
 	arena_init(&store->scratch, SCRATCH_BYTES);
 	table_init(&store->timelines);

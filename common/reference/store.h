@@ -77,6 +77,8 @@ struct reference_store {
 	unsigned closing_count, closing_room;
 	int64_t components_offset; /* of the first plan with components; -1: there is none */
 	int64_t partners_offset;   /* of the first partner with a level; -1: there is none */
+	int64_t floors_offset;     /* of the first product with floors; -1: there is none */
+	int64_t bounds_offset;     /* of the first record with a bound; -1: there is none */
 	struct role *roles;
 	unsigned role_count, role_room;
 	int64_t next;
@@ -86,6 +88,9 @@ struct reference_store {
 const struct timeline *store_find(const struct reference_store *, enum kind, struct str id);
 /* The record that is in force, or NULL. Of KIND_COMPANY see company.c. */
 const void *store_record(const struct reference *, enum kind, struct str id, int64_t at_ms);
+
+/* Of a record of KIND_PRODUCT or KIND_PARTNER; NO_BOUND also for NULL. */
+int64_t record_bound(enum kind, const void *record);
 
 /* The company's record as it is kept, with all that follows from it. */
 const struct company *company_keep(struct arena *, const struct company_defined *);
