@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The amount of a balance: its latest count, and all changes with a later time.
+ *
+ * A count may arrive after changes that happened after it, so the latest changes are kept one by
+ * one, in the order of their times: whatever the order of arrival, the same ones.
+ *
+ * Source of the rules: docs/contract/balances.md "Stock and accounts".
+ */
+#include "common/base/limits.h"
+#include "common/domain/money.h"
+#include "services/balances/balance.h"
+#include "services/fold.h"
+
+/* In the record a list of integers, which is written much faster than one of objects. */
+struct change_at {
+	int64_t time_ms, amount;
+};
+
+static struct change_at *changes_of(const struct balance *balance)
+{
+	return (struct change_at *)(void *)balance->internal.changes.items;
+}
+
+static uint32_t changes_in(const struct balance *balance)
+{
+	return balance->internal.changes.count / 2;
+}
+
+static void drop_earliest(struct balance *balance, uint32_t count)
+{
+	struct int_list *changes = &balance->internal.changes;
+
+	changes->count -= 2 * count;
+	if (changes->count == 0)
+		*changes = (struct int_list){ 0 };
+	else
+		memmove(changes->items, changes->items + (size_t)2 * count,
+		        changes->count * sizeof(*changes->items));
+}
+
+/* ---- counts ------------------------------------------------------------------- */
+
+bool amount_has_counted(const struct balance *balance, int64_t time_ms)
+{
+	return balance->has_counted_ms && time_ms <= balance->counted_ms;
+}
+
+bool amount_can_count(const struct balance *balance, int64_t time_ms)
+{
+	return !balance->internal.has_forgotten_ms || time_ms >= balance->internal.forgotten_ms;
+}
+
+_Static_assert(INT64_MAX / LIMIT_AMOUNT > LIMIT_BALANCE_CHANGES, "a count and its changes fit");
+
+void amount_count(struct balance *balance, int64_t time_ms, int64_t amount)
+{
+	const struct change_at *changes = changes_of(balance);
+	uint32_t counted = changes_in(balance);
+
+	for (; counted > 0 && changes[counted - 1].time_ms > time_ms; counted--)
+		amount += changes[counted - 1].amount;
+	drop_earliest(balance, counted);
+	balance->internal.has_forgotten_ms = false;
+	balance->has_amount = balance->has_counted_ms = true;
+	balance->amount = amount;
+	balance->counted_ms = time_ms;
+}
+
+/* ---- changes ------------------------------------------------------------------- */
+
+bool amount_can_change(const struct balance *balance, int64_t amount)
+{
+	int64_t sum;
+
+	return !balance->has_amount || money_add(balance->amount, amount, &sum);
+}
+
+static int by_time(const void *a, const void *b)
+{
+	const struct change_at *x = a, *y = b;
+
+	if (x->time_ms != y->time_ms)
+		return x->time_ms < y->time_ms ? -1 : 1;
+	return (x->amount > y->amount) - (x->amount < y->amount);
+}
+
+static void forget_earliest(struct balance *balance)
+{
+	struct balance_internal *internal = &balance->internal;
+	int64_t time_ms = changes_of(balance)->time_ms;
+
+	if (!internal->has_forgotten_ms || time_ms > internal->forgotten_ms)
+		internal->forgotten_ms = time_ms;
+	internal->has_forgotten_ms = true;
+	drop_earliest(balance, 1);
+}
+
+void amount_change(const struct folding *f, int64_t time_ms, int64_t amount)
+{
+	struct balance *balance = f->balance;
+
+	if (balance->has_amount)
+		balance->amount += amount;
+	*VIEW_PUSH(f->view, 0, &balance->internal.changes) = time_ms;
+	*VIEW_PUSH(f->view, 0, &balance->internal.changes) = amount;
+	list_settle_last(
+		&(struct list){ .items = changes_of(balance), .count = changes_in(balance) },
+		sizeof(struct change_at), by_time);
+	if (changes_in(balance) > LIMIT_BALANCE_CHANGES)
+		forget_earliest(balance);
+}
