@@ -15,6 +15,7 @@
 #include "common/base/limits.h"
 #include "common/runtime/ids.h"
 #include "services/alerts/episode.h"
+#include "services/alerts/versions.h"
 #include "services/fold.h"
 #include "services/workers.h"
 
@@ -215,6 +216,8 @@ static struct verdict on_signal(const struct event *event, struct view *view,
 	if (!view_exists(view, 0) && str_eq(signal->level, STR("none")))
 		return SKIP("nothing was wrong");
 	open_record(&e, signal);
+	if (knows_balances(ref) && alert_is_patient(signal))
+		e.alert->internal.has_patient = e.alert->internal.patient = true;
 	episode_signal(&e, signal, signal->time_ms > last_ms ? signal->time_ms : last_ms);
 	return APPLY;
 }

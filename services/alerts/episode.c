@@ -28,6 +28,26 @@ static const struct {
 };
 #define OURS (sizeof(ours) / sizeof(ours[0]))
 
+/*
+ * These names came after people could choose their own, so they are not reserved. An amount goes up
+ * and down with every order: nobody is to hear of what is mended within minutes. Of the other alerts
+ * of docs/contract/balances.md there is nothing to know here: they fire at once.
+ */
+static const struct str patient[] = { STR_INIT("stock_level"), STR_INIT("credit_limit"),
+	                              STR_INIT("order_overdue") };
+#define PATIENCE_MS (10 * MS_PER_MINUTE)
+
+/* What a rule on figures signals has its period for a last label. */
+bool alert_is_patient(const struct signal *entry)
+{
+	if (str_eq(entry->labels.items[entry->labels.count - 1].name, STR("period")))
+		return false;
+	for (size_t i = 0; i < sizeof(patient) / sizeof(patient[0]); i++)
+		if (str_eq(patient[i], entry->name))
+			return true;
+	return false;
+}
+
 struct manner {
 	int64_t for_ms, keep_ms, repeat_ms;
 	bool off;
@@ -54,6 +74,8 @@ static struct manner manner_of(const struct episode *e, int64_t at_ms)
 	const struct rule_defined *rule;
 	unsigned place = 0;
 
+	if (e->alert->internal.patient)
+		manner.for_ms = manner.keep_ms = PATIENCE_MS;
 	for (size_t i = 0; i < OURS; i++) {
 		if (!str_eq(ours[i].name, e->alert->name))
 			continue;

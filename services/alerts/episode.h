@@ -29,6 +29,8 @@ struct episode {
 
 /* Is the name one that our own workers signal under, or a rule on figures? */
 bool alert_is_ours(struct str name, const struct reference *ref_or_null, int64_t at_ms);
+/* Is it one of ours that waits some minutes before it fires, and before it is resolved? */
+bool alert_is_patient(const struct signal *entry);
 
 /* All that is due at or before the instant happens, the earliest first. now_ms: no earlier than
  * that; of several repeated messages that were due before it, the first goes out. */

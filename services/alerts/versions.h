@@ -26,4 +26,10 @@ static inline bool off_can_be_taken_back(const struct reference *ref)
 	return ref->logic_version >= 2;
 }
 
+/* The alerts on stock, credit and money that is due. */
+static inline bool knows_balances(const struct reference *ref)
+{
+	return ref->logic_version >= 2;
+}
+
 #endif
