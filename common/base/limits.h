@@ -24,6 +24,9 @@
 #define LIMIT_CUSTOMER_THINGS 64    /* leads of a customer, visits ...: customer_limit */
 #define LIMIT_CUSTOMER_CONTACTS 256 /* contacts of a customer that are known */
 #define LIMIT_CUSTOMER_LISTS 32     /* listings of a customer for one channel: customer_limit */
+#define LIMIT_BUYER_PURCHASES 64    /* a customer's first purchases that are known one by one */
+#define LIMIT_BALANCE_CHANGES 1024  /* latest changes that a count can precede: count_late */
+#define LIMIT_BALANCE_EVENTS 1024   /* latest counts and movements that are known again */
 #define LIMIT_COMPANY_UNITS 4096    /* units that company:all names */
 #define LIMIT_LEAD_OWNERS 64        /* then the lead asks for no further one */
 #define LIMIT_HELD_BYTES 16384      /* raw bytes of a held event */

@@ -43,6 +43,7 @@ static const char *const contract[] = {
 	"customer_limit",
 	"month_limit",
 	"alert_unknown",
+	"count_late",
 	"poison",
 };
 

@@ -133,6 +133,7 @@ static const char *const advice[REASON_COUNT] = {
 		"`/data/list`: 32 list entries; remove some.",
 	[REASON_MONTH_LIMIT] = "Find out why one payee has so many lines in a month.",
 	[REASON_ALERT_UNKNOWN] = "Correct the alert_key: the alert was never signalled.",
+	[REASON_COUNT_LATE] = "Count again, and send the count sooner.",
 	[REASON_POISON] = "None: it is a bug in Tallyworks, which the operator reports.",
 };
 
