@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The libraries of others, as imported targets. What `make setup` built is in TALLY_PREFIX; the rest
-# is Debian's. A fit library of the system is taken where the prefix has none (setup accepts it).
+# is Debian's. A fit library of the system is taken where the prefix has none.
 
 if(DEFINED ENV{TALLY_CACHE})
   set(_tally_cache "$ENV{TALLY_CACHE}")
@@ -43,6 +43,8 @@ function(tally_external_rdkafka)
   set(archive "${TALLY_CLIENTS}/lib/librdkafka.a")
   if(NOT EXISTS "${archive}")
     tally_external(rdkafka "rdkafka>=2.14.2")
+    message(WARNING "The system's librdkafka lacks the patches in deploy/setup/librdkafka: a worker "
+                    "may have to be restarted after a broker has left the cluster. Run: make setup")
     return()
   endif()
   tally_external(lz4 liblz4)

@@ -45,7 +45,7 @@ readonly KAFKA_VERSION=4.1.0
 readonly RDKAFKA_MIN=2.14.2      # older ones lose or repeat transactional output in known cases
 readonly RDKAFKA_BAD='2.5.0 2.10.0'
 readonly RDKAFKA_TESTED=2.14.2   # Debian's sources move on: others are built with a warning
-readonly RDKAFKA_BUILD=oidc+1    # raised when the same sources are to be built anew
+readonly RDKAFKA_BUILD=oidc+2    # raised when the same sources are to be built anew
 readonly HIREDIS_MIN=1.2.0       # TLS, RESP3 and async timeouts
 readonly YYJSON_MIN=0.10.0
 readonly UPLOT_MIN=1.6.30
@@ -449,11 +449,7 @@ part_rdkafka() {
 		say rdkafka "ok ($have, static)"
 		return 0
 	fi
-	have=$(pkg-config --modversion rdkafka 2>/dev/null || true)
-	if [ -n "$have" ] && rdkafka_fit "$have"; then
-		say rdkafka "ok ($have, the system's, without the patches in deploy/setup/librdkafka)"
-		return 0
-	fi
+	# Not the system's, however new: it lacks the patches.
 	say rdkafka "building from Debian's source package (about a minute)"
 	version=$(fetch_rdkafka rdkafka "$dir") || exit 1
 	build_rdkafka rdkafka "$dir" "$PREFIX" -DCMAKE_BUILD_TYPE=RelWithDebInfo \

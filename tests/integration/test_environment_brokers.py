@@ -4,7 +4,7 @@
 
 A broker that has just started may answer that there are no brokers. Real ones do so for moments
 that no test can wait for, so a proxy takes the brokers out of the answers for some seconds. Clients
-that lost all of them by that would not come back by librdkafka's own means: unit/kafka_contact.
+keep the brokers that they know (deploy/setup/librdkafka/no-brokers.patch); new ones have to wait.
 """
 from __future__ import annotations
 
@@ -26,6 +26,7 @@ from proxy import Link, Proxy  # noqa: E402
 METADATA, FIRST_COMPACT = 3, 9  # the request, and its first version of the form read here
 HOST = b"127.0.0.1"
 FORGOTTEN_S = 10.0
+ASKED_BY_ALL = 20  # answers without brokers, of which each client has had one
 
 
 @dataclass
@@ -51,7 +52,7 @@ class Forgetful(Proxy):
 
     def __init__(self, brokers: str) -> None:
         port = int(brokers.rsplit(":", 1)[1])
-        self.forgets = False
+        self.forgets, self.forgotten = False, 0
         self.talks: WeakKeyDictionary[Link, Talk] = WeakKeyDictionary()
         super().__init__(("127.0.0.1", port))
         self.behind, self.before = (HOST + number.to_bytes(4) for number in (port, self.port))
@@ -76,6 +77,7 @@ class Forgetful(Proxy):
         if frame[:4] in talk.asked:
             talk.asked.remove(frame[:4])
             if self.forgets:
+                self.forgotten += 1
                 return without_brokers(frame)
         return frame.replace(self.behind, self.before)
 
@@ -104,8 +106,24 @@ def brokers_forgotten(stage: Stage) -> None:
             must(not any(fleet.drain().values()), "not drained")
 
 
+def brokers_kept(stage: Stage) -> None:
+    """Told of no brokers while the connections stand: transactions go on over them."""
+    company = Company(stage)
+    with Forgetful(company.place.brokers) as proxy:
+        fleet = company.fleet()
+        orders = fleet.named("orders")[0]
+        orders.settings["kafka.topic.metadata.refresh.interval.ms"] = "200"
+        orders.settings["kafka.metadata.max.age.ms"] = "600000"
+        orders.place = replace(company.place, brokers=proxy.address)
+        with fleet:
+            company.must_go_on("through the proxy")
+            proxy.forgets = True
+            ctl.eventually(lambda: proxy.forgotten >= ASKED_BY_ALL, "the clients ask no more")
+            company.must_go_on("while no broker is named")
+
+
 def test() -> None:
-    run_all("env-brokers", (brokers_forgotten,))
+    run_all("env-brokers", (brokers_kept, brokers_forgotten))
 
 
 if __name__ == "__main__":

@@ -16,12 +16,10 @@
 #include "common/base/memory.h"
 
 #define ABORT_TIMEOUT_MS 5000
-#define LOST_MS 3000 /* a commit that takes longer may have lost the brokers */
 #define ERROR_BYTES 512
 
 struct kafka_broadcast {
 	struct kafka_producer producer;
-	const char *brokers;
 	int64_t timeout_ms; /* of a transaction */
 	bool open;          /* a transaction is under way */
 	bool patient;       /* signals wait; before: whose did already */
@@ -150,7 +148,6 @@ struct rc kafka_broadcast_open(const struct kafka_options *options, const char *
 	kafka_conf_keep_trouble(conf);
 	broadcast = memory_new(sizeof(*broadcast));
 	broadcast->producer.client.owner = broadcast;
-	broadcast->brokers = options->brokers;
 	broadcast->timeout_ms = timeout_ms;
 	rc = kafka_producer_open(&broadcast->producer, conf);
 	if (rc_ok(rc))
@@ -222,24 +219,19 @@ struct rc kafka_broadcast_offsets(struct kafka_broadcast *broadcast, const char 
 /*
  * NULL: it is committed. Once its time is over the broker ends the transaction as it was asked to,
  * so there is nothing to wait for that a new beginning would not tell.
- *
- * A cluster whose brokers have just come back may name none, and librdkafka then forgets them all:
- * so it is given the bootstrap servers again, less often each time, since it keeps all it is told.
  */
 static rd_kafka_error_t *try_commit(struct kafka_broadcast *broadcast)
 {
 	int64_t until_ms = system_now_ms() + broadcast->timeout_ms;
 
-	for (int64_t lost_ms = LOST_MS;; lost_ms *= 2) {
+	for (;;) {
 		int64_t left_ms = until_ms - system_now_ms();
-		int64_t wait_ms = left_ms < lost_ms ? left_ms : lost_ms;
 		rd_kafka_error_t *error = rd_kafka_commit_transaction(
-			broadcast->producer.client.rk, wait_ms > 0 ? (int)wait_ms : 0);
+			broadcast->producer.client.rk, left_ms > 0 ? (int)left_ms : 0);
 
 		if (!error || !rd_kafka_error_is_retriable(error) || left_ms <= 0)
 			return error;
 		rd_kafka_error_destroy(error);
-		rd_kafka_brokers_add(broadcast->producer.client.rk, broadcast->brokers);
 	}
 }
 

@@ -242,7 +242,6 @@ struct rc kafka_client_open(struct kafka_client *client, rd_kafka_type_t type,
 	client->trouble[0] = '\0';
 	client->refused = false;
 	atomic_store(&client->shaken, false);
-	atomic_store(&client->closed, false);
 	atomic_store(&client->hung_up, false);
 	for (unsigned i = 0; i < KAFKA_WORDS_KEPT; i++)
 		atomic_store(&client->said[i], 0);

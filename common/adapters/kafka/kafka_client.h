@@ -26,9 +26,6 @@ struct kafka_client {
 	rd_kafka_t *rk;
 	/* A connection failed or a request timed out since it was last cleared. */
 	atomic_bool shaken;
-	/* A connection was closed since then, also where librdkafka does not say so; only known of a
-	 * client that has a rescue. */
-	atomic_bool closed;
 	/* A broker hung up at the first words since a call went well. */
 	atomic_bool hung_up;
 	/* The hashes of some errors' words, and when they were said. */
@@ -38,8 +35,7 @@ struct kafka_client {
 	char trouble[KAFKA_TROUBLE_BYTES];
 	bool refused; /* that was a login or a certificate: it does not pass by itself */
 	void *owner;
-	struct kafka_rescue *rescue; /* the publisher's; NULL for all others */
-	struct kafka_client *next;   /* of those that are open */
+	struct kafka_client *next; /* of those that are open */
 };
 
 /* A configuration with what all clients have in common. */

@@ -4,10 +4,10 @@
  * thread of its own, through each client that lives as long as the process: nobody
  * else would notice where nothing comes in, or where no shard is held.
  *
- * librdkafka (2.14.2, its issue 5301) forgets every broker for good when one that has
- * just started names none. So a client that gets no answer, twice in a row, while a
- * fresh one does, is told the addresses from the configuration again; it goes on from
- * where it was. The clients are borrowed and must outlive this.
+ * librdkafka (2.14.2) forgets a broker that is missing in the metadata for a moment, and
+ * may be left with none that answers. So a client that gets no answer, twice in a row,
+ * while a fresh one does, is told the addresses from the configuration again; it goes on
+ * from where it was. The clients are borrowed and must outlive this.
  *
  * It also looks who else is in the group (kafka_options.member): a process that would
  * write a shard's figures to another place than the others do must not get one.

@@ -16,7 +16,6 @@
 #include <sys/random.h>
 
 #include "common/adapters/kafka/kafka_query.h"
-#include "common/adapters/kafka/kafka_rescue.h"
 #include "common/adapters/kafka/kafka_transactional.h"
 #include "common/adapters/lane.h"
 #include "common/adapters/system_clock.h"
@@ -41,7 +40,6 @@ struct kafka_publisher {
 	struct kafka_input *input;
 	struct lane lane;
 	struct watchdog watchdog;
-	struct kafka_rescue rescue;
 	struct kafka_producer producer;
 	bool open;
 	int32_t blamed; /* the shard for whose sake the transaction fails; -1: none known */
@@ -244,11 +242,9 @@ static enum transactional_error send_offsets(struct kafka_publisher *p,
 		note("a shard of the transaction was reassigned");
 	} else {
 		offsets = offsets_of(p, transaction);
-		kafka_rescue_begin(&p->rescue, &p->producer.client, true);
 		WHILE_AGAIN(p, judged, "send_offsets_to_transaction",
 		            rd_kafka_send_offsets_to_transaction(p->producer.client.rk, offsets,
 		                                                 group, timeout_of(p)));
-		kafka_rescue_end(&p->rescue);
 		rd_kafka_topic_partition_list_destroy(offsets);
 		if (judged == TRANSACTIONAL_AGAIN)
 			judged = TRANSACTIONAL_ABORT;
@@ -267,12 +263,10 @@ static enum publish_result commit(struct kafka_publisher *p)
 {
 	enum transactional_error judged;
 
-	kafka_rescue_begin(&p->rescue, &p->producer.client, false);
 	rd_kafka_flush(p->producer.client.rk, patience_of(p));
 	WHILE_AGAIN(
 		p, judged, "commit_transaction",
 		rd_kafka_commit_transaction(p->producer.client.rk, timeout_of(p) - patience_of(p)));
-	kafka_rescue_end(&p->rescue);
 	if (atomic_load(&p->producer.client.shaken)) {
 		if (judged == TRANSACTIONAL_OK)
 			note("connection lost during the commit");
@@ -291,7 +285,7 @@ static bool producer_is_fit(struct kafka_publisher *p)
 		return false;
 	}
 	rd_kafka_poll(p->producer.client.rk, 0);
-	if (!atomic_load(&p->producer.client.shaken) && !atomic_load(&p->producer.client.closed))
+	if (!atomic_load(&p->producer.client.shaken))
 		return true;
 	log_info("producer_renewed", LOG_TEXT("transactional_id", p->id), LOG_END);
 	watchdog_begin(&p->watchdog, "close");
@@ -434,11 +428,7 @@ struct rc kafka_publisher_new(const struct kafka_options *options, struct inbox 
 	p->input = input;
 	p->producer.borrows = true; /* a transaction's outputs live until its answer */
 	kafka_statistics_box_init(&p->statistics);
-	p->producer.client.rescue = &p->rescue;
-	rc = kafka_rescue_start(&p->rescue, options);
-	if (rc_ok(rc))
-		rc = watchdog_start(&p->watchdog, 2 * options->transaction_timeout_ms,
-		                    brokers_answer, p);
+	rc = watchdog_start(&p->watchdog, 2 * options->transaction_timeout_ms, brokers_answer, p);
 	if (rc_ok(rc))
 		rc = lane_start(&p->lane, "kafka-publish", serve, p);
 	if (!rc_ok(rc)) {
@@ -455,7 +445,6 @@ void kafka_publisher_free(struct kafka_publisher *p)
 		return;
 	lane_stop(&p->lane);
 	kafka_producer_close(&p->producer);
-	kafka_rescue_stop(&p->rescue);
 	watchdog_stop(&p->watchdog);
 	kafka_statistics_box_release(&p->statistics);
 	free(p);

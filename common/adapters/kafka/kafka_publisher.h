@@ -7,8 +7,8 @@
  * kafka_publisher_reopen() makes the next one under a fresh transactional.id. A
  * connection that failed between transactions, and a transaction that librdkafka
  * failed, are followed by a new instance under the same id, so that no delayed request
- * of the old one can meet the next transaction. Where sending offsets would hang, the rescue helps;
- * the watchdog ends the process where a call hangs all the same.
+ * of the old one can meet the next transaction. The calls that librdkafka would hang in are
+ * mended by deploy/setup/librdkafka; the watchdog ends the process where one hangs all the same.
  */
 #ifndef TALLY_ADAPTERS_KAFKA_PUBLISHER_H
 #define TALLY_ADAPTERS_KAFKA_PUBLISHER_H

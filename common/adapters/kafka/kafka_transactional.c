@@ -10,7 +10,6 @@
  */
 #include "common/adapters/kafka/kafka_transactional.h"
 
-#include "common/adapters/kafka/kafka_rescue.h"
 #include "common/adapters/system_clock.h"
 
 struct rc kafka_transactional_configure(const struct kafka_options *options,
@@ -86,8 +85,6 @@ struct rc kafka_transactional_open(struct kafka_producer *p, const struct kafka_
 
 	TRY(kafka_conf_new(options, &conf));
 	rc = kafka_transactional_configure(options, transactional_id, conf);
-	if (rc_ok(rc) && p->client.rescue)
-		rc = kafka_rescue_configure(p->client.rescue, conf);
 	if (!rc_ok(rc)) {
 		rd_kafka_conf_destroy(conf);
 		return rc;
@@ -110,7 +107,6 @@ struct rc kafka_transactional_open(struct kafka_producer *p, const struct kafka_
 	if (judged == TRANSACTIONAL_OK) {
 		/* Connecting may have taken some tries; only what comes now counts. */
 		atomic_store(&p->client.shaken, false);
-		atomic_store(&p->client.closed, false);
 		return OK;
 	}
 	kafka_producer_close(p);
