@@ -137,6 +137,12 @@ services:
       - tally-campaigns
     ports:
       - 127.0.0.1:${PORT_CAMPAIGNS:-9646}:9640
+  balances:
+    <<: *worker
+    command:
+      - tally-balances
+    ports:
+      - 127.0.0.1:${PORT_BALANCES:-9647}:9640
   # The page: its token is in `docker compose logs dashboard`.
   dashboard:
     <<: *worker
@@ -144,7 +150,7 @@ services:
       <<: *place
       TALLY_DASHBOARD_KAFKA: 'yes'
       TALLY_DASHBOARD_WORKERS: "orders:9640,commissions:9640,scoreboard:9640,alerts:9640,\
-        leads:9640,campaigns:9640"
+        leads:9640,campaigns:9640,balances:9640"
     command:
       - tally-dashboard-with-token
     ports:
@@ -176,6 +182,8 @@ services:
       leads:
         condition: service_healthy
       campaigns:
+        condition: service_healthy
+      balances:
         condition: service_healthy
       dashboard:
         condition: service_healthy

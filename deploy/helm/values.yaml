@@ -27,6 +27,7 @@ workers:
   alerts: {replicas: 2}
   leads: {replicas: 2}
   campaigns: {replicas: 2}
+  balances: {replicas: 2}
 
 # More processes help only where each has a free core, hence the request of a whole one.
 resources:

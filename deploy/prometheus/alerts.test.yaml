@@ -19,6 +19,8 @@ tests:
         values: 1x120
       - series: tallyworks_build_info{worker="campaigns",version="0.1.0"}
         values: 1x120
+      - series: tallyworks_build_info{worker="balances",version="0.1.0"}
+        values: 1x120
       - series: tallyworks_start_time_seconds{worker="orders"}
         values: 1000x120
       - series: tallyworks_shards{worker="orders",state="refused"}
@@ -296,6 +298,8 @@ tests:
         values: 1x60
       - series: tallyworks_build_info{worker="campaigns",instance="g"}
         values: 1x60
+      - series: tallyworks_build_info{worker="balances",instance="h"}
+        values: 1x60
     alert_rule_test:
       - eval_time: 15m
         alertname: TallyworksWorkerMissing
@@ -324,6 +328,8 @@ tests:
         values: 1x30
       - series: tallyworks_build_info{installation="a",worker="campaigns"}
         values: 1x30
+      - series: tallyworks_build_info{installation="a",worker="balances"}
+        values: 1x30
       - series: tallyworks_build_info{installation="b",worker="commissions"}
         values: 1x30
       - series: tallyworks_build_info{installation="b",worker="scoreboard"}
@@ -333,6 +339,8 @@ tests:
       - series: tallyworks_build_info{installation="b",worker="leads"}
         values: 1x30
       - series: tallyworks_build_info{installation="b",worker="campaigns"}
+        values: 1x30
+      - series: tallyworks_build_info{installation="b",worker="balances"}
         values: 1x30
     alert_rule_test:
       - eval_time: 20m

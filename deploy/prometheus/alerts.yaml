@@ -108,6 +108,8 @@ groups:
           tallyworks_build_info{worker="leads"}, "worker", "leads", "", "")
           or label_replace(group by (installation) (tallyworks_build_info) unless on (installation)
           tallyworks_build_info{worker="campaigns"}, "worker", "campaigns", "", "")
+          or label_replace(group by (installation) (tallyworks_build_info) unless on (installation)
+          tallyworks_build_info{worker="balances"}, "worker", "balances", "", "")
         for: 5m
         labels:
           severity: page

@@ -18,6 +18,7 @@ scrape_configs:
           - 127.0.0.1:9644 # alerts
           - 127.0.0.1:9645 # leads
           - 127.0.0.1:9646 # campaigns
+          - 127.0.0.1:9647 # balances
           - 127.0.0.1:9640 # dashboard
         labels:
           installation: main # a name for each, where one Prometheus looks at several

@@ -11,7 +11,7 @@ from itertools import combinations, product
 from typing import Callable, Iterable, NamedTuple
 
 # The stream of orders keeps the first three busy; each of the others has one of its own.
-WORKERS = ("orders", "commissions", "scoreboard", "leads", "campaigns", "alerts")
+WORKERS = ("orders", "commissions", "scoreboard", "leads", "campaigns", "alerts", "balances")
 # Those of the protocol, in the order in which a record passes them (common/base/failpoint.h). The
 # number: at which of the first so many hits it may fire. A claimer passes A once a shard.
 POINTS = {"A1": 2, "A2": 2, "A3": 2, "B3": 8, "P1": 6, "P2": 6, "P3": 6, "P4": 6, "P4.done": 6,

@@ -8,6 +8,7 @@ shards. Recovered is when Redis holds everything that was in any input topic at 
 """
 from __future__ import annotations
 
+import json
 import os
 import random
 import signal
@@ -24,7 +25,7 @@ from rig import Place, offsets
 from rig.redis import Redis, RedisError
 from rig.stage import Failed, must
 from rig.workers import Fleet, Worker, tallyctl
-from streams import STREAMS, Stream, topic_of
+from streams import NEEDED, STREAMS, Stream, topic_of
 from surroundings import SURROUNDINGS
 
 RATE = 600           # events/s
@@ -36,7 +37,7 @@ STOP_S = 4.5         # beyond the session and the transaction timeout of ladders
 DOWN_S = 0.8         # at most until a killed process is started again
 SETTLE_S = float(os.environ.get("FAULTS_SETTLE_S") or 90)
 EX_SOFTWARE = 70     # the watchdog's way out: a supervisor starts the process again
-INPUTS = ("orders", "credits", "measures", "leads", "campaigns", "signals")
+INPUTS = ("orders", "credits", "measures", "leads", "campaigns", "signals", "balances")
 VERIFY_S = 120
 
 
@@ -205,6 +206,10 @@ class Run:
         ladder, worker = self.ground.lane.work, self.cell.worker
         if worker not in STREAMS:
             return ladder
+        if worker in NEEDED:
+            needed = self.ground.folder / "needed.json"
+            needed.write_text(json.dumps(NEEDED[worker]))
+            tallyctl(self.ground.place, "publish", str(needed))
         return Stream(worker, self.ground.folder / "events.tsv", ladder.count)
 
     def go(self) -> None:

@@ -11,6 +11,7 @@ from typing import Any, Callable, Iterator
 
 Event = tuple[str, dict[str, Any]]  # type and data
 DAY = timedelta(days=1)
+PRODUCTS = 40
 
 
 def leads(number: int) -> Iterator[Event]:
@@ -42,11 +43,23 @@ def alerts(number: int) -> Iterator[Event]:
             "labels": [{"name": "product_id", "value": f"n-{number}"}]}
 
 
+def balances(number: int) -> Iterator[Event]:
+    """A shop's stock of a product is counted, goes below 0, and is filled again."""
+    stock = {"balance_id": f"product:n-{number % PRODUCTS}", "location_id": f"shop-{number}"}
+    yield "balance.counted", {**stock, "amount": 5}
+    for amount in (-7, 10):
+        yield "balance.moved", {**stock, "amount": amount}
+
+
+# By worker: what has to be published before its stream.
+NEEDED = {"balances": [{"kind": "product", "product_id": f"n-{number}", "reorder_days": 7}
+                       for number in range(PRODUCTS)]}
 # By worker: the topic, what each of its keys is called, and what happens to one.
 STREAMS: dict[str, tuple[str, str, Callable[[int], Iterator[Event]]]] = {
     "leads": ("leads", "customer_key", leads),
     "campaigns": ("campaigns", "campaign_id", campaigns),
     "alerts": ("signals", "alert_key", alerts),
+    "balances": ("balances", "balance_id", balances),
 }
 
 

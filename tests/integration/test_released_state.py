@@ -28,7 +28,7 @@ sys.path.insert(0, str(ROOT / "tests" / "released"))
 from freeze import FOLDED, place_of  # noqa: E402
 
 # In the order in which the workers that others feed come first.
-ORDER = ("alerts", "commissions", "scoreboard", "leads", "campaigns", "orders")
+ORDER = ("alerts", "commissions", "scoreboard", "leads", "campaigns", "balances", "orders")
 OF_FORMAT_1 = ("commissions", "scoreboard", "orders")
 SAMPLES = 5
 

@@ -202,6 +202,7 @@ def upgrade(there: Installation) -> None:
     must_be_upgraded_in_turn(there)
     said = there.follow("Upgrade: the last step", [finish])
     must("nothing to do" in said, f"not all is upgraded: {said}")
+    there.follow("From 0.2.0 to 0.3.0")
     there.load.join()
     must(not there.load.failure, there.load.failure)
 
@@ -215,7 +216,7 @@ def change_over(there: Installation) -> None:
     there.follow("From `cmake --install` to packages")
     left = there.run("find /usr/local -name '*tally*'")
     must(not left, f"left of cmake --install: {left}")
-    there.must_run(9)
+    there.must_run(10)
 
 
 def must_find_faults(there: Installation, redis: RedisServer) -> None:
@@ -256,7 +257,9 @@ def followed(there: Installation, broker: Broker, redis: RedisServer) -> None:
     there.follow("Install the packages")
     there.must_run(0)
     configure(there)
-    must("77.48" in there.follow("The first company"), "no commission")
+    # The release has no tally-balances.
+    first = [block.replace("balances,", "") for block in there.page.pop("The first company")]
+    must("77.48" in there.follow("The first company", first), "no commission")
     there.must_run(7)
     there.follow("Scale")
     upgrade(there)

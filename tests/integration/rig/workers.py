@@ -13,7 +13,7 @@ from pathlib import Path
 
 from . import Place, program
 
-WORKERS = ("orders", "commissions", "scoreboard", "alerts", "leads", "campaigns")
+WORKERS = ("orders", "commissions", "scoreboard", "alerts", "leads", "campaigns", "balances")
 TICK_S = 1.0 / os.sysconf("SC_CLK_TCK")
 PR_SET_PDEATHSIG = 1
 BEGUN = re.compile(r"ts=(\S+) .*event=shard_running .*partition=(\d+) ")
