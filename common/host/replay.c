@@ -195,6 +195,25 @@ static struct rc load_missing(struct replay *r, struct shard *s)
 	return OK;
 }
 
+static struct rc recall(struct replay *r, struct shard *s)
+{
+	struct message messages[LIMIT_ARCHIVE_READS];
+	struct found_records found = { messages, s->recall.count, 0 };
+	struct arena memory;
+	struct rc rc = OK;
+
+	must(r->sink.recall);
+	arena_init(&memory, 4096);
+	for (unsigned i = 0; rc_ok(rc) && i < found.count; i++)
+		rc = r->sink.recall(r->sink.to, s->partition, s->recall.offsets[i], &memory,
+		                    &messages[i]);
+	if (rc_ok(rc) && !shard_recalled(s, &found))
+		rc = rc_fail(RC_REFUSED, "%.*s/%d: %s", STR_ARG(r->batches.topic),
+		             (int)s->partition, s->words);
+	arena_release(&memory);
+	return rc;
+}
+
 /* Answers until the chunk is folded. */
 static struct rc answer(struct replay *r, struct shard *s, struct shard_update *u)
 {
@@ -207,6 +226,8 @@ static struct rc answer(struct replay *r, struct shard *s, struct shard_update *
 			               (long long)s->unknown_logic);
 		if (u->asks & ASK_REFERENCE)
 			TRY(read_reference(r));
+		if (u->asks & ASK_RECALL)
+			TRY(recall(r, s));
 		TRY(load_missing(r, s));
 		s->load_ticket = 0;
 		u->asks = 0;

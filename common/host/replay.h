@@ -5,13 +5,13 @@
  *
  * The shards are those of the runtime; the fold does not know where it runs. Records go in by
  * replay_fold(); outputs and the values that people read come out through the sink, entities stay
- * in memory until the replay is freed. Nothing is suppressed, nothing is evicted, no timer is
+ * in memory until they are archived or the replay is freed. Nothing is suppressed, nothing is evicted, no timer is
  * appended. What came out does not depend on where batches were cut, but for blocks: they are to
  * be compared entry by entry or as sums.
  *
  * The caller reads the log, in offset order from the shard's origin, and the reference topic. It
  * can fail only before an order of a logic version that this build does not know, and where the
- * caller's reading of the reference topic or of entities fails.
+ * caller's reading of the reference topic, of entities or of archive records fails.
  */
 #ifndef TALLY_HOST_REPLAY_H
 #define TALLY_HOST_REPLAY_H
@@ -32,7 +32,8 @@ struct replay_sink {
 	 * that it goes out with, and not as blocks to output(). */
 	void (*entry)(void *to, int32_t partition, const struct output *, const void *record,
 	              int64_t offset);
-	/* A value that is no entity's: WRITE_VALUE, WRITE_FIELDS or WRITE_SCORES. */
+	/* A value that is no entity's (WRITE_VALUE, WRITE_FIELDS or WRITE_SCORES), also the offset of
+	 * an archived one. */
 	void (*write)(void *to, int32_t partition, const struct write *);
 	/* Reads the reference topic to its end as it is now. */
 	struct rc (*reference)(void *to, struct reference_store *);
@@ -40,6 +41,10 @@ struct replay_sink {
 	 * in the arena. Else all of them begin empty. */
 	struct rc (*load)(void *to, struct cell *const *, unsigned count, struct arena *,
 	                  struct loaded *out);
+	/* An earlier record of the shard, in the arena: the archive record of an entity that an event
+	 * names. Needed where archive records are folded. */
+	struct rc (*recall)(void *to, int32_t partition, int64_t offset, struct arena *,
+	                    struct message *out);
 };
 
 struct replay_options {

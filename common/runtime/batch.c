@@ -483,12 +483,28 @@ static void write_figures(struct batch *b, struct cell *cell, struct str key)
 	add_write(b, &write, true);
 }
 
+/* Redis has the document or the offset, never both. A replay hands out the offset, too. */
+static void write_archived(struct batch *b, struct cell *cell)
+{
+	struct str key =
+		arena_join(&b->memory, (struct str[]){ cell->entity->archive_prefix, cell->id }, 2);
+	struct str none = str_of(NULL, 0);
+
+	cell->pointed = cell->archived_at != 0;
+	add_single(b, WRITE_VALUE, key, none,
+	           cell->pointed ? number_text(&b->memory, cell->archived_at) : none);
+}
+
 static void write_entity(struct batch *b, struct cell *cell)
 {
+	if (cell->archived_at || cell->pointed)
+		write_archived(b, cell);
 	if (!b->setting->entities_stay) {
 		struct str key =
 			arena_join(&b->memory, (struct str[]){ cell->entity->prefix, cell->id }, 2);
-		if (cell->entity->form == ENTITY_DOCUMENT)
+		if (cell->archived_at)
+			add_single(b, WRITE_VALUE, key, str_of(NULL, 0), str_of(NULL, 0));
+		else if (cell->entity->form == ENTITY_DOCUMENT)
 			write_document(b, cell, key);
 		else
 			write_figures(b, cell, key);

@@ -8,6 +8,7 @@
 #include "common/base/limits.h"
 #include "common/base/memory.h"
 #include "common/base/must.h"
+#include "common/runtime/archive.h"
 
 #define CELL_ARENA 1024  /* of a document */
 #define BLOCK_STEP 64    /* bytes between the sizes of cells */
@@ -280,7 +281,7 @@ bool cell_is_held(const struct cell *cell)
 {
 	const struct record_type *type = cell->entity->type;
 	if (cell->entity->form == ENTITY_DOCUMENT)
-		return cell->exists;
+		return cell->exists && !cell->archived_at;
 	for (unsigned f = 0; f < type->field_count; f++) {
 		if (*(const int64_t *)(const void *)((const char *)cell->record +
 		                                     type->fields[f].offset))
@@ -340,4 +341,29 @@ bool cell_load(struct cell *cell, const struct loaded *loaded, struct arena *scr
 	if (good && cell->entity->due_ms)
 		cell->due_ms = cell->timer_ms = cell->entity->due_ms(cell->record);
 	return good;
+}
+
+bool cell_load_archived(struct cell *cell, const struct loaded *loaded)
+{
+	if (!loaded->exists)
+		return true;
+	if (cell->exists) /* no flush leaves both */
+		return false;
+	cell->exists = cell->away = cell->pointed = true;
+	return archive_offset(loaded->value, &cell->archived_at);
+}
+
+void cell_archive(struct cell *cell, int64_t offset)
+{
+	cell->archived_at = offset;
+	cell->away = true;
+	memset(cell->record, 0, cell->entity->type->size);
+	arena_release(&cell->memory);
+}
+
+bool cell_recall(struct cell *cell, struct str text, struct arena *scratch)
+{
+	must(cell->away);
+	cell->away = !load_document(cell, text, scratch);
+	return !cell->away;
 }

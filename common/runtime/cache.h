@@ -20,16 +20,20 @@ struct cell {
 	const struct entity *entity;
 	struct str id; /* behind the cell, in its block */
 	uint64_t hash;
-	void *record;       /* behind the cell; all zeros: new */
-	bool loaded;        /* what Redis holds is known */
-	bool asked;         /* named by the load that is being gathered */
-	bool used;          /* since it last stood at the old end */
-	bool exists;        /* in Redis, or changed by an event */
-	bool listed;        /* in the changed list of the open batch */
-	void *written;      /* FIGURES: the record as the last sealed batch wrote it */
-	int64_t changed_at; /* position after its last change; -1: never */
-	int64_t due_ms;     /* its entry in the due-time index; 0: none */
-	int64_t timer_ms;   /* the same as the shard's timers know it */
+	void *record;        /* behind the cell; all zeros: new */
+	bool loaded;         /* what Redis holds is known */
+	bool asked;          /* named by the load that is being gathered */
+	bool used;           /* since it last stood at the old end */
+	bool exists;         /* in Redis, or changed by an event */
+	bool listed;         /* in the changed list of the open batch */
+	bool away;           /* archived, and its record is not in memory */
+	bool lost;           /* ... nor in the log any more */
+	bool pointed;        /* Redis has an offset for it, as of the last sealed batch */
+	int64_t archived_at; /* offset of the archive record that has it; 0: not archived */
+	void *written;       /* FIGURES: the record as the last sealed batch wrote it */
+	int64_t changed_at;  /* position after its last change; -1: never */
+	int64_t due_ms;      /* its entry in the due-time index; 0: none */
+	int64_t timer_ms;    /* the same as the shard's timers know it */
 	struct cell *newer, *older;
 	size_t block;        /* bytes of the cell and what lies behind it */
 	size_t counted;      /* bytes of it that the cache has counted */
@@ -75,9 +79,15 @@ void cache_evict(struct cache *, int64_t flushed);
 
 /* How the due-time index names its entity: "<entity>/<id>". */
 struct str cell_member(const struct cell *, struct arena *);
-/* Would Redis hold it? Figures that are all 0 leave nothing there. */
+/* Would Redis hold it? Figures that are all 0 leave nothing there, an archived one its offset. */
 bool cell_is_held(const struct cell *);
 /* Fills the cell from what Redis held. False: it is not what this product writes. */
 bool cell_load(struct cell *, const struct loaded *, struct arena *scratch);
+/* Behind cell_load(): what Redis held under the archive's prefix. False: the same. */
+bool cell_load_archived(struct cell *, const struct loaded *);
+/* Its record leaves memory: the archive record at this offset has it. */
+void cell_archive(struct cell *, int64_t offset);
+/* Its record comes back from that one; it stays archived. False: the text is no such record. */
+bool cell_recall(struct cell *, struct str text, struct arena *scratch);
 
 #endif

@@ -135,6 +135,31 @@ static const struct entity *entity_named(const struct worker *w, struct str name
 	return NULL;
 }
 
+/* Names its entities. False: they cannot be archived, or not yet, or one is another shard's. */
+static bool name_archived(const struct item *item, const struct intake_setting *s,
+                          struct reads *reads)
+{
+	const struct tallyworks_entities_archived *archived = item->event.data;
+	const struct tallyworks_entities_restored *restored = item->event.data;
+	bool leaves = item->kind == ITEM_ARCHIVED;
+	const struct entity *entity =
+		entity_named(s->worker, leaves ? archived->entity : restored->entity);
+	uint32_t count = leaves ? archived->documents.count : restored->ids.count;
+
+	if (!entity || !entity_can_be_archived(entity, reads->reference->logic_version))
+		return false;
+	for (uint32_t i = 0; i < count; i++) {
+		struct str id = leaves ? archived->documents.items[i].id : restored->ids.items[i];
+
+		if (entity_partition(entity, id, s->partitions) != s->partition) {
+			reads->chunk->name_count = item->first_cell;
+			return false;
+		}
+		reads_add(reads, entity, id);
+	}
+	return true;
+}
+
 /* One whose type this build does not know is ignored. False: it is no control record. */
 static bool decode_control(struct chunk *c, const struct message *m, const struct intake_setting *s,
                            struct reads *reads)
@@ -148,6 +173,10 @@ static bool decode_control(struct chunk *c, const struct message *m, const struc
 		{ "tallyworks.reference.advanced", &tallyworks_reference_advanced_type,
 		  ITEM_REFERENCE },
 		{ "tallyworks.logic.advanced", &tallyworks_logic_advanced_type, ITEM_LOGIC },
+		{ "tallyworks.entities.archived", &tallyworks_entities_archived_type,
+		  ITEM_ARCHIVED },
+		{ "tallyworks.entities.restored", &tallyworks_entities_restored_type,
+		  ITEM_RESTORED },
 	};
 	struct envelope envelope;
 	const struct input *own;
@@ -167,6 +196,11 @@ static bool decode_control(struct chunk *c, const struct message *m, const struc
 		item->input = own;
 		item->event = envelope.event;
 		name_entities(c, item, reads);
+	}
+	if (item->kind == ITEM_ARCHIVED || item->kind == ITEM_RESTORED) {
+		if (!name_archived(item, s, reads))
+			item->kind = ITEM_IGNORED;
+		item->cell_count = c->name_count - item->first_cell;
 	}
 	if (item->kind != ITEM_TIMER)
 		return true;

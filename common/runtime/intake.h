@@ -22,6 +22,8 @@ enum item_kind {
 	ITEM_TIMER,     /* event.data: struct tallyworks_timer_due; its entity is the item's cell */
 	ITEM_REFERENCE, /* event.data: struct tallyworks_reference_advanced */
 	ITEM_LOGIC,     /* event.data: struct tallyworks_logic_advanced */
+	ITEM_ARCHIVED,  /* event.data: struct tallyworks_entities_archived; a cell a document */
+	ITEM_RESTORED,  /* event.data: struct tallyworks_entities_restored; a cell an id */
 	ITEM_IGNORED,   /* a control record that means nothing here */
 };
 

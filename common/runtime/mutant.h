@@ -35,7 +35,11 @@
 	X(skipped_forgotten, "K's metadata does not name what is skipped as poison")            \
 	X(told_forgotten, "a replay takes all sums below K for told")                           \
 	X(told_again, "a replay gathers the sums of all it folds")                              \
-	X(flush_untold, "state is flushed whose sums are not told")
+	X(flush_untold, "state is flushed whose sums are not told")                             \
+	X(archive_unchecked, "an entity is archived although it has changed since it was read") \
+	X(archive_any_document, "the second document of an id in an archive record counts")     \
+	X(archive_unasked, "a load does not ask whether an entity is archived")                 \
+	X(archive_kept, "an entity that has changed stays archived")
 
 #ifdef TALLY_MUTANTS
 #define MUTANT_NAME(name, words) MUTANT_##name,

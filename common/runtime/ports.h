@@ -35,6 +35,13 @@ struct taken {
 	void *adapter; /* the adapter's own */
 };
 
+/* What read_at() found: the records that there are at its offsets. */
+struct found_records {
+	const struct message *messages;
+	unsigned count;
+	int64_t log_start; /* where one is missing: those below it were deleted */
+};
+
 /* ---- broker: transactions ------------------------------------------------ */
 
 struct outgoing {
@@ -72,7 +79,7 @@ enum publish_result {
 /* ---- store --------------------------------------------------------------- */
 
 enum write_kind {
-	WRITE_VALUE,  /* SET key value */
+	WRITE_VALUE,  /* SET key value; an absent value removes the key */
 	WRITE_FIELDS, /* HSET/HDEL key: pairs; an absent value removes the field */
 	WRITE_SCORES, /* ZADD/ZREM key: pairs of member and score text; an absent score removes */
 };
@@ -182,6 +189,7 @@ enum happening_kind {
 	HAPPENED_WIPED,
 	HAPPENED_TROUBLE, /* fetching failed for good (offset out of range ...): rc, words */
 	HAPPENED_DUE,     /* read_due(): the earliest entries of the due-time index */
+	HAPPENED_RECORDS, /* read_at() */
 };
 
 /* What the log says about a shard, read together with K. */
@@ -205,8 +213,8 @@ struct happening {
 	enum happening_kind kind;
 	int32_t partition; /* -1: none. PUBLISHED and aborted: the shard for whose sake, if known */
 	uint64_t ticket;
-	struct rc
-		rc; /* for CURSOR, FENCED, REOPENED, APPENDED, WIPED, CLAIMED, CHECKED, TRIED, DUE */
+	/* For CURSOR, FENCED, REOPENED, APPENDED, WIPED, CLAIMED, CHECKED, TRIED, DUE, RECORDS. */
+	struct rc rc;
 	const char *words; /* what failed, for people; or NULL */
 	union {
 		struct cursor cursor;
@@ -233,6 +241,7 @@ struct happening {
 			unsigned count; /* the first so many are surely in the log */
 			int64_t next;   /* behind them */
 		} appended;
+		struct found_records records;
 	};
 	struct arena memory; /* what the above points to */
 };
@@ -276,6 +285,10 @@ struct broker {
 	               const struct outgoing *records, unsigned count);
 	/* Topic `reference` from an offset on. -> REFERENCE, several times until at_end */
 	void (*read_reference)(void *self, int64_t from, uint64_t ticket);
+	/* The committed records at these offsets of a partition of the input, wherever take() stands.
+	 * The offsets are copied. -> RECORDS */
+	void (*read_at)(void *self, int32_t partition, uint64_t ticket, const int64_t *offsets,
+	                unsigned count);
 	/* Partition count of a topic we produce to; 0: it does not exist; -1: not known yet. */
 	int32_t (*partitions)(void *self, struct str topic);
 	/* The least logic version, at K, of the shards that a group has of a topic; 0: one has no K;

@@ -254,12 +254,18 @@ static void send_load(struct process *p, struct shard *s)
 		.expect = { s->input_cursor, next },
 		.count = c->missing_count,
 	};
-	call->load.keys = arena_alloc(&call->memory, c->missing_count * sizeof(*call->load.keys));
+	call->load.keys =
+		arena_alloc(&call->memory, 2 * (size_t)c->missing_count * sizeof(*call->load.keys));
 	for (unsigned i = 0; i < c->missing_count; i++) {
 		const struct cell *cell = c->missing[i];
 		call->load.keys[i].hash = cell->entity->form == ENTITY_FIGURES;
 		call->load.keys[i].key = arena_join(
 			&call->memory, (struct str[]){ cell->entity->prefix, cell->id }, 2);
+		if (!shard_asks_archive(s, cell))
+			continue;
+		call->load.keys[call->load.count].hash = false;
+		call->load.keys[call->load.count++].key = arena_join(
+			&call->memory, (struct str[]){ cell->entity->archive_prefix, cell->id }, 2);
 	}
 	call->sent_ms = s->load_sent_ms;
 	call->next = p->loads;
@@ -320,6 +326,9 @@ static void carry_out(struct process *p, struct shard *s, struct shard_update *u
 		st->read_due(st->self, s->partition, s->due_ticket, p->options.timers / 2);
 	if (asks & ASK_LOAD)
 		send_load(p, s);
+	if (asks & ASK_RECALL)
+		b->read_at(b->self, s->partition, s->load_ticket, s->recall.offsets,
+		           s->recall.count);
 	if (asks & ASK_CHECK)
 		st->check(st->self, s->partition, s->check_ticket);
 	if (asks & ASK_APPEND)
@@ -476,6 +485,7 @@ static void happened(struct process *p, const struct happening *h, int64_t now_m
 	case HAPPENED_WIPED:
 	case HAPPENED_TROUBLE:
 	case HAPPENED_TRIED:
+	case HAPPENED_RECORDS:
 	case HAPPENED_DUE: break;
 	}
 	if (h->kind == HAPPENED_ASSIGNED || h->kind == HAPPENED_REVOKED)

@@ -99,7 +99,7 @@ struct process_stats {
 	uint64_t records, events, applied, skipped, rejected[REASON_COUNT];
 	uint64_t outputs;
 	uint64_t batches, transactions, aborts, unknown_outcomes, flushes, flush_refusals, writes,
-		loads, loaded_keys, claims, rebuilds, timers, expired;
+		loads, loaded_keys, claims, rebuilds, timers, expired, archived, archive_reads;
 	uint64_t cache_entities, dirty_writes, memory_bytes;
 	struct durations batch, transaction, flush, load;
 };

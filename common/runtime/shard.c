@@ -252,14 +252,18 @@ static void loaded(struct shard *s, const struct happening *h, int64_t now_ms,
 		shard_restart(s, "no reply to a read", KEPT_RETRY_MS, now_ms, u);
 		return;
 	}
-	for (unsigned i = 0; i < c->missing_count; i++) {
-		if (cell_load(c->missing[i], &h->load.values[i], &c->memory)) {
-			cache_count(&s->cache, c->missing[i]);
+	for (unsigned i = 0, behind = c->missing_count; i < c->missing_count; i++) {
+		struct cell *cell = c->missing[i];
+		if (cell_load(cell, &h->load.values[i], &c->memory) &&
+		    (!shard_asks_archive(s, cell) ||
+		     cell_load_archived(cell, &h->load.values[behind++]))) {
+			s->has_archived |= cell->away;
+			cache_count(&s->cache, cell);
 			continue;
 		}
 		log_error("entity_unreadable", LOG_STR("topic", s->setting->batches->topic),
 		          LOG_INT("partition", s->partition),
-		          LOG_TEXT("entity", c->missing[i]->entity->name), LOG_END);
+		          LOG_TEXT("entity", cell->entity->name), LOG_END);
 		snprintf(s->words, sizeof(s->words),
 		         "an entity in Redis is not readable by this build: delete the shard's "
 		         "meta key to have it rebuilt");
@@ -269,6 +273,23 @@ static void loaded(struct shard *s, const struct happening *h, int64_t now_ms,
 	}
 	c->missing_count = 0;
 	shard_fold(s, now_ms, u);
+}
+
+static void recalled(struct shard *s, const struct happening *h, int64_t now_ms,
+                     struct shard_update *u)
+{
+	if (h->ticket != s->load_ticket || !s->load_ticket)
+		return;
+	s->load_ticket = 0;
+	if (rc_ok(h->rc) && shard_recalled(s, &h->records)) {
+		shard_fold(s, now_ms, u);
+		return;
+	}
+	if (!rc_ok(h->rc))
+		snprintf(s->words, sizeof(s->words), "an archive record cannot be read: %s",
+		         h->words ? h->words : "");
+	drop(s, u);
+	shard_refuse(s, now_ms);
 }
 
 static void checked(struct shard *s, const struct happening *h, int64_t now_ms,
@@ -346,6 +367,7 @@ void shard_happened(struct shard *s, const struct happening *h, int64_t now_ms,
 	case HAPPENED_CURSOR:
 	case HAPPENED_WIPED: shard_claim_step(s, h, now_ms, u); break;
 	case HAPPENED_LOADED: loaded(s, h, now_ms, u); break;
+	case HAPPENED_RECORDS: recalled(s, h, now_ms, u); break;
 	case HAPPENED_FLUSHED: flushed(s, h, now_ms, u); break;
 	case HAPPENED_CHECKED: checked(s, h, now_ms, u); break;
 	case HAPPENED_TRIED:

@@ -38,6 +38,7 @@
 
 #include <stdatomic.h>
 
+#include "common/base/limits.h"
 #include "common/runtime/batch.h"
 #include "common/runtime/cursor.h"
 #include "common/runtime/gather.h"
@@ -60,9 +61,10 @@ enum shard_ask {
 	ASK_START = 1 << 9,     /* broker.start at shard.standing.position */
 	ASK_DUE = 1 << 10,      /* store.read_due */
 	ASK_LOAD = 1 << 11,     /* store.load of chunk.missing */
-	ASK_CHECK = 1 << 12,    /* store.check */
-	ASK_APPEND = 1 << 13,   /* broker.append of the timers due at append_until_ms */
-	ASK_UNASSIGN = 1 << 14, /* broker.unassign */
+	ASK_RECALL = 1 << 12,   /* broker.read_at with shard.recall */
+	ASK_CHECK = 1 << 13,    /* store.check */
+	ASK_APPEND = 1 << 14,   /* broker.append of the timers due at append_until_ms */
+	ASK_UNASSIGN = 1 << 15, /* broker.unassign */
 };
 
 struct shard_update {
@@ -78,6 +80,12 @@ struct trial {
 	bool written;          /* `trying` may stand in Redis under our name */
 	uint64_t ticket;       /* 0: no call under way */
 	int64_t retry_ms;
+};
+
+/* Archive records that the fold waits for (shard_archive.c). */
+struct recall {
+	int64_t offsets[LIMIT_ARCHIVE_READS];
+	unsigned count;
 };
 
 /* What all shards of a process share. */
@@ -142,9 +150,11 @@ struct shard {
 	struct trial trial;
 
 	struct chunk chunk;
-	uint64_t load_ticket;              /* 0: no load under way */
+	uint64_t load_ticket;              /* 0: no load or recall under way */
 	int64_t load_sent_ms, load_cursor; /* R when it was sent */
-	int64_t awaited_pin;               /* the fold stands before a marker of this pin; -1 */
+	bool has_archived;                 /* entities, as far as it has met any */
+	struct recall recall;
+	int64_t awaited_pin; /* the fold stands before a marker of this pin; -1 */
 	int64_t awaited_since_ms;
 	int64_t unknown_logic; /* the fold stands before an order of this version, which cannot be
 	                        * folded now; 0: none */
@@ -184,6 +194,8 @@ void shard_tick(struct shard *, int64_t now_ms, int64_t wall_ms, struct shard_up
 bool shard_is_untold(const struct shard *);
 /* May records be taken for it now? until: the offset that the take must stay below. */
 bool shard_wants_records(const struct shard *, int64_t *until);
+/* Does a load ask for its archive's key, too? Those stand behind all others, in the same order. */
+bool shard_asks_archive(const struct shard *, const struct cell *);
 /* chunk.taken was filled. */
 void shard_taken(struct shard *, int64_t now_ms, struct shard_update *);
 
@@ -213,7 +225,8 @@ void shard_status_of(const struct shard *, struct shard_status *);
 
 /*
  * Inside the protocol (shard*.c only): shard.c calls shard_claim.c and shard_fold.c, these call
- * shard_timers.c and shard_trial.c, and all stand on shard_batches.c. Nobody calls upwards.
+ * shard_archive.c, shard_timers.c and shard_trial.c, and all stand on shard_batches.c. Nobody calls
+ * upwards.
  */
 
 /* shard_claim.c */
@@ -227,6 +240,16 @@ void shard_claim_tick(struct shard *, int64_t now_ms, struct shard_update *);
 /* shard_fold.c */
 void shard_fold(struct shard *, int64_t now_ms, struct shard_update *);
 void shard_ask_load(struct shard *, int64_t now_ms, struct shard_update *);
+
+/* shard_archive.c */
+void shard_fold_archived(struct shard *, struct batch *, const struct item *);
+void shard_fold_restored(struct shard *, struct batch *, const struct item *);
+/* Does the chunk's next item name entities that are away? Then shard.recall has their records. */
+bool shard_wants_recall(struct shard *);
+/* Those were read. False: the shard cannot go on, s->words say why. */
+bool shard_recalled(struct shard *, const struct found_records *);
+/* Does it name an entity whose archive record was deleted? */
+bool shard_item_is_lost(struct shard *, const struct item *);
 
 /* shard_timers.c */
 /* The due-time index, as soon as it has all changes up to here; timers are told of later ones. */

@@ -3,8 +3,9 @@
  * B1 to B3 of a shard: from taken records to a batch.
  *
  * A chunk is decoded, its cold entities are loaded, its items are folded one by
- * one into the open batch. The fold stops only between records: for a load, or
- * before a marker whose reference data is not read yet, and goes on from there.
+ * one into the open batch. The fold stops only between records: for a load, for
+ * archive records, or before a marker whose reference data is not read yet, and goes
+ * on from there.
  */
 #include "common/base/failpoint.h"
 #include "common/base/limits.h"
@@ -29,7 +30,7 @@ void *view_at(struct view *v, unsigned n)
 bool view_exists(const struct view *v, unsigned n)
 {
 	must(n < v->count);
-	return cell_is_held(v->cells[n]);
+	return v->cells[n]->archived_at || cell_is_held(v->cells[n]);
 }
 
 void view_leave(struct view *v, unsigned n)
@@ -162,6 +163,8 @@ static void mark_changed(struct shard *s, struct batch *b, const struct item *it
 		if ((view->left && i < 64 && view->left >> i & 1) || is_untouched(cell))
 			continue;
 		cell->changed_at = item->message->offset + 1;
+		if (!MUTANT(archive_kept))
+			cell->archived_at = 0;
 		cache_count(&s->cache, cell);
 		batch_changed(b, cell);
 		if (cell->entity->due_ms)
@@ -291,10 +294,18 @@ static bool fold_item(struct shard *s, struct item *item, int64_t now_ms)
 		if (s->setting->on_event)
 			s->setting->on_event(s->setting->on_event_to, item->message,
 			                     item->event.data);
-		fold_event(s, b, item, item->input->fold);
+		if (s->has_archived && shard_item_is_lost(s, item))
+			refuse_item(s, b, item, REASON_ORDER_ARCHIVED, "");
+		else
+			fold_event(s, b, item, item->input->fold);
 		break;
 	case ITEM_BAD: refuse_item(s, b, item, item->fault.reason, item->fault.path); break;
-	case ITEM_TIMER: fold_timer(s, b, item, now_ms); break;
+	case ITEM_TIMER:
+		if (!s->has_archived || !shard_item_is_lost(s, item))
+			fold_timer(s, b, item, now_ms);
+		break;
+	case ITEM_ARCHIVED: shard_fold_archived(s, b, item); break;
+	case ITEM_RESTORED: shard_fold_restored(s, b, item); break;
 	case ITEM_LOGIC:
 	case ITEM_REFERENCE:
 	case ITEM_IGNORED: break;
@@ -310,6 +321,11 @@ void shard_ask_load(struct shard *s, int64_t now_ms, struct shard_update *u)
 	s->load_sent_ms = now_ms;
 	s->load_cursor = s->input_cursor;
 	u->asks |= ASK_LOAD;
+}
+
+bool shard_asks_archive(const struct shard *s, const struct cell *cell)
+{
+	return entity_can_be_archived(cell->entity, s->standing.logic) && !MUTANT(archive_unasked);
 }
 
 static void finish_chunk(struct shard *s, int64_t now_ms, struct shard_update *u)
@@ -358,6 +374,12 @@ void shard_fold(struct shard *s, int64_t now_ms, struct shard_update *u)
 			if (c->items[c->folded].more && wants_load(s, &c->items[c->folded])) {
 				close_step(s, now_ms);
 				shard_ask_load(s, now_ms, u);
+				return;
+			}
+			if (s->has_archived && shard_wants_recall(s)) {
+				close_step(s, now_ms);
+				s->load_ticket = ++s->setting->last_ticket;
+				u->asks |= ASK_RECALL;
 				return;
 			}
 			if (fold_item(s, &c->items[c->folded], now_ms))

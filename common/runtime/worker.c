@@ -89,6 +89,24 @@ struct verdict event_check_time(const struct event *event)
 	return APPLY;
 }
 
+/* A fold can wait for an archive record only between records, and before any entity is seen. */
+static struct rc validate_archive(const struct worker *w, const struct entity *e)
+{
+	const struct redis_key *key = w->keys;
+
+	while (key->pattern && !str_eq(key->prefix, e->archive_prefix))
+		key++;
+	if (!key->pattern || !key->owner)
+		return rc_fail(RC_BUG, "worker %s: entity %s: its archive_prefix is no key's",
+		               w->name, e->name);
+	if (e->form != ENTITY_DOCUMENT || w->entries || w->reads_more)
+		return rc_fail(RC_BUG,
+		               "worker %s: entity %s: only documents can be archived, of a worker "
+		               "without entries and reads_more",
+		               w->name, e->name);
+	return OK;
+}
+
 /* An entity's record must be what its form can hold. */
 static struct rc validate_entity(const struct worker *w, const struct entity *e)
 {
@@ -115,7 +133,7 @@ static struct rc validate_entity(const struct worker *w, const struct entity *e)
 				"worker %s: entity %s: field %.*s is not a zero-absent integer",
 				w->name, e->name, STR_ARG(e->type->fields[f].name));
 	}
-	return OK;
+	return e->archive_since ? validate_archive(w, e) : OK;
 }
 
 static struct rc validate_output(const struct worker *w, const struct output *o)

@@ -55,7 +55,16 @@ struct entity {
 		owner_kind; /* stands before that in the message key ("rota:"); absent: nothing */
 	/* When the runtime shall append a timer for it, ms since 1970; 0: never. NULL: no timers. */
 	int64_t (*due_ms)(const void *record);
+	/* A document may be archived from this logic version on (archive.h); 0: never. Redis then has
+	 * an offset at `archive_prefix + id`, a row of worker->keys. No fold notices it. */
+	uint32_t archive_since;
+	struct str archive_prefix;
 };
+
+static inline bool entity_can_be_archived(const struct entity *entity, uint32_t logic_version)
+{
+	return entity->archive_since && logic_version >= entity->archive_since;
+}
 
 /* Owner when the id itself is the message key. */
 struct str owner_is_id(struct str id);

@@ -168,6 +168,11 @@ bool record_is_visible(const struct memory_broker *b, const struct log_record *r
 	       (b->mutants & BROKER_DIRTY_READ);
 }
 
+void memory_broker_cut(struct memory_broker *b, struct str topic, int32_t partition, int64_t offset)
+{
+	topic_log(broker_topic(b, topic), partition)->start = offset;
+}
+
 const struct message *memory_broker_read(const struct memory_broker *b, struct str topic,
                                          int32_t partition, int64_t *offset)
 {

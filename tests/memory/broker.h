@@ -69,6 +69,8 @@ int64_t memory_broker_append(struct memory_broker *, struct str topic, int32_t p
  * comes by and by. */
 int64_t memory_broker_append_marked(struct memory_broker *, struct str topic, int32_t partition,
                                     struct str key, struct str value, bool commit);
+/* Deletes the records below the offset, for read_cursor() and read_at(). */
+void memory_broker_cut(struct memory_broker *, struct str topic, int32_t partition, int64_t offset);
 /* The next committed record at or above *offset; moves *offset behind it. Borrowed for good. */
 const struct message *memory_broker_read(const struct memory_broker *, struct str topic,
                                          int32_t partition, int64_t *offset);

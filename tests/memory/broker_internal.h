@@ -25,6 +25,7 @@ struct partition_log {
 	int32_t partition;
 	struct log_record **records; /* one an offset */
 	int64_t count, room;
+	int64_t start; /* those below it count as deleted */
 };
 
 struct topic {

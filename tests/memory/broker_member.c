@@ -18,6 +18,7 @@ struct member_call {
 	bool (*execute)(struct member_call *); /* false: not yet */
 	struct str other_id;                   /* fence */
 	struct message *records;               /* append */
+	int64_t *offsets;                      /* read_at */
 	unsigned count;
 	int64_t from; /* read_reference */
 	struct arena memory;
@@ -265,6 +266,7 @@ static bool execute_cursor(struct member_call *c)
 		.exists = p->exists,
 		.output_cursor = p->offset,
 		.metadata = arena_str(&c->happening->memory, p->metadata),
+		.log_start = log->start,
 		.log_end = log->count,
 		.topic_id = arena_str(&c->happening->memory, g->topic->id),
 		.partitions = g->topic->partitions,
@@ -381,6 +383,37 @@ static void port_append(void *self, int32_t partition, uint64_t ticket,
 	send_call(c);
 }
 
+static bool execute_read_at(struct member_call *c)
+{
+	const struct memory_broker *b = c->member->broker;
+	const struct partition_log *log = topic_log(c->member->group->topic, c->call.partition);
+	struct happening *h = c->happening;
+	struct message *messages = arena_alloc(&h->memory, c->count * sizeof(*messages));
+	int64_t end = log_stable_end(b, log);
+
+	h->records = (struct found_records){ .messages = messages, .log_start = log->start };
+	for (unsigned i = 0; i < c->count; i++) {
+		int64_t at = c->offsets[i];
+
+		if (at >= log->start && at < end && record_is_visible(b, log->records[at]))
+			messages[h->records.count++] =
+				message_lent(&h->memory, &log->records[at]->message);
+	}
+	return true;
+}
+
+static void port_read_at(void *self, int32_t partition, uint64_t ticket, const int64_t *offsets,
+                         unsigned count)
+{
+	struct member_call *c =
+		call_new(self, "read-at", execute_read_at, HAPPENED_RECORDS, partition, ticket);
+
+	c->offsets = arena_alloc(&c->memory, count * sizeof(*offsets));
+	memcpy(c->offsets, offsets, count * sizeof(*offsets));
+	c->count = count;
+	send_call(c);
+}
+
 /* ---- the reference topic ---- */
 
 #define REFERENCE_RECORDS 8 /* in one answer, so that there are several */
@@ -490,6 +523,7 @@ struct broker memory_member_port(struct memory_member *m)
 		.reopen = port_reopen,
 		.append = port_append,
 		.read_reference = port_read_reference,
+		.read_at = port_read_at,
 		.partitions = port_partitions,
 		.logic = port_logic,
 	};

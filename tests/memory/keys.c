@@ -296,8 +296,11 @@ void memory_keys_write(struct memory_keys *k, const struct write *w)
 
 	switch (w->kind) {
 	case WRITE_VALUE:
-		must(w->pair_count == 1 && w->pairs[0].value.ptr);
-		memory_keys_set(k, w->key, w->pairs[0].value);
+		must(w->pair_count == 1);
+		if (w->pairs[0].value.ptr)
+			memory_keys_set(k, w->key, w->pairs[0].value);
+		else
+			memory_keys_remove(k, w->key);
 		break;
 	case WRITE_FIELDS:
 	case WRITE_SCORES:

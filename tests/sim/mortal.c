@@ -114,6 +114,15 @@ static void read_reference(void *self, int64_t from, uint64_t ticket)
 		m->broker.read_reference(m->broker.self, from, ticket);
 }
 
+static void read_at(void *self, int32_t partition, uint64_t ticket, const int64_t *offsets,
+                    unsigned count)
+{
+	struct mortal *m = self;
+
+	if (lives(m))
+		m->broker.read_at(m->broker.self, partition, ticket, offsets, count);
+}
+
 static int32_t partitions(void *self, struct str topic)
 {
 	struct mortal *m = self;
@@ -214,6 +223,7 @@ struct mortal *mortal_new(struct arena *arena, struct ports *ports)
 		                         .reopen = reopen,
 		                         .append = append,
 		                         .read_reference = read_reference,
+		                         .read_at = read_at,
 		                         .partitions = partitions,
 		                         .logic = logic };
 	ports->store = (struct store){ .self = m,

@@ -12,6 +12,7 @@
 #include "common/base/table.h"
 #include "common/host/replay.h"
 #include "common/reference/reference.h"
+#include "common/runtime/archive.h"
 
 #define AT_ONCE 64
 
@@ -36,6 +37,7 @@ struct refold {
 	struct sim_world *w;
 	const struct worker *const *all;
 	const struct worker *worker; /* being folded */
+	bool unarchived;
 	struct sent made, found;
 	struct memory_keys redis;
 	struct arena memory;
@@ -132,7 +134,8 @@ static void made_entry(void *to, int32_t partition, const struct output *output,
 
 	(void)partition;
 	(void)offset;
-	add_entry(f, &f->made, output, record);
+	if (worker_of_topic(f->all, output->topic))
+		add_entry(f, &f->made, output, record);
 }
 
 static void made_write(void *to, int32_t partition, const struct write *write)
@@ -182,6 +185,17 @@ static struct rc read_reference(void *to, struct reference_store *store)
 	return OK;
 }
 
+static struct rc recall(void *to, int32_t partition, int64_t offset, struct arena *arena,
+                        struct message *out)
+{
+	struct refold *f = ((struct shard_events *)to)->f;
+
+	(void)arena;
+	*out = *memory_broker_read(sim_broker(f->w), str_from_c(f->worker->topic), partition,
+	                           &offset);
+	return OK;
+}
+
 /* ---- one worker ---- */
 
 static void take_entity(void *self, int32_t partition, const struct cell *cell)
@@ -218,6 +232,8 @@ static void fold_log(struct refold *f, struct replay *replay, int32_t partition)
 	struct str topic = str_from_c(f->worker->topic);
 
 	while ((m = memory_broker_read(sim_broker(f->w), topic, partition, &next))) {
+		if (f->unarchived && sim_between(m->value, "\"tallyworks.entities.", "\"").ptr)
+			continue;
 		messages[count++] = *m;
 		if (count < AT_ONCE)
 			continue;
@@ -248,7 +264,8 @@ static void fold_worker(struct refold *f)
 		                          .output = made_event,
 		                          .entry = made_entry,
 		                          .write = made_write,
-		                          .reference = read_reference };
+		                          .reference = read_reference,
+		                          .recall = recall };
 	struct str topic = str_from_c(f->worker->topic), metadata;
 	int32_t partitions = memory_broker_partitions(sim_broker(f->w), topic);
 	const struct replay_options options = { .topic_prefix = STR(""),
@@ -311,6 +328,50 @@ static void compare_sent(struct refold *f)
 	}
 }
 
+/* Where the entity is archived, and Redis says where, it becomes that offset. */
+static void archive_as_found(struct refold *f, const struct worker *worker,
+                             const struct entity *entity, struct str key)
+{
+	struct str id = str_from(key, entity->prefix.len), topic = str_from_c(worker->topic);
+	struct str name = arena_join(&f->memory, (struct str[]){ entity->archive_prefix, id }, 2);
+	const struct stored *found = memory_keys_find(&sim_store(f->w)->keys, name);
+	int32_t partitions = memory_broker_partitions(sim_broker(f->w), topic);
+	struct tallyworks_entities_archived record;
+	struct str text, made;
+	int64_t offset;
+
+	if (!found)
+		return;
+	must(archive_offset(found->value, &offset));
+	must(archive_decode(memory_broker_read(sim_broker(f->w), topic,
+	                                       entity_partition(entity, id, partitions), &offset),
+	                    entity, &f->memory, &record));
+	text = archive_document(&record, id);
+	made = memory_keys_find(&f->redis, key)->value;
+	if (str_starts(text, STR(" "))) /* the simulation's way to write it otherwise */
+		text = str_from(text, 1);
+	if (!text.ptr || !str_eq(text, made))
+		sim_fail(f->w, "archived is %.*s\nnot %.*s", STR_ARG(text), STR_ARG(made));
+	memory_keys_set(&f->redis, name, found->value);
+	memory_keys_remove(&f->redis, key);
+}
+
+static void archive_all_as_found(struct refold *f)
+{
+	size_t count;
+	const struct stored **all = memory_keys_sorted(&f->redis, &count);
+
+	for (size_t i = 0; i < count; i++) {
+		struct str key = arena_str(&f->memory, all[i]->key);
+
+		for (const struct worker *const *w = f->all; *w; w++)
+			for (const struct entity *const *e = (*w)->entities; *e; e++)
+				if ((*e)->archive_since && str_starts(key, (*e)->prefix))
+					archive_as_found(f, *w, *e, key);
+	}
+	free(all);
+}
+
 static void compare_redis(struct refold *f)
 {
 	struct buf made, found;
@@ -332,9 +393,9 @@ static void compare_redis(struct refold *f)
 	}
 }
 
-void refold_compare(struct sim_world *w, const struct worker *const *all)
+static void refold(struct sim_world *w, const struct worker *const *all, bool unarchived)
 {
-	struct refold f = { .w = w, .all = all };
+	struct refold f = { .w = w, .all = all, .unarchived = unarchived };
 
 	arena_init(&f.memory, 65536);
 	table_init(&f.made.rows);
@@ -347,6 +408,8 @@ void refold_compare(struct sim_world *w, const struct worker *const *all)
 	}
 	if (!sim_failed(w))
 		compare_sent(&f);
+	if (unarchived)
+		archive_all_as_found(&f);
 	if (!sim_failed(w))
 		compare_redis(&f);
 	memory_keys_release(&f.redis);
@@ -355,4 +418,14 @@ void refold_compare(struct sim_world *w, const struct worker *const *all)
 	free(f.made.lines.items);
 	free(f.found.lines.items);
 	arena_release(&f.memory);
+}
+
+void refold_compare(struct sim_world *w, const struct worker *const *all)
+{
+	refold(w, all, false);
+}
+
+void refold_compare_unarchived(struct sim_world *w, const struct worker *const *all)
+{
+	refold(w, all, true);
 }

@@ -12,8 +12,11 @@
 
 #include "tests/sim/world.h"
 
-/* The workers end with NULL; whoever reads a topic of blocks that they write must be among them.
+/* The workers end with NULL; entries of blocks are compared where their reader is among them.
  * Fails the run at the first difference. */
 void refold_compare(struct sim_world *, const struct worker *const *);
+/* The same as if nothing had been archived: the logs are folded without their archive records, and
+ * where Redis has an offset, the document counts that stands there. */
+void refold_compare_unarchived(struct sim_world *, const struct worker *const *);
 
 #endif

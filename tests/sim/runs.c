@@ -8,13 +8,14 @@
 #include <unistd.h>
 
 #include "common/base/log.h"
+#include "tests/sim/archive_app.h"
 #include "tests/sim/counter_app.h"
 #include "tests/sim/leads_app.h"
 #include "tests/sim/loop_app.h"
 #include "tests/sim/orders_app.h"
 
-const struct sim_app *const sim_apps[] = { &counter_app, &loop_app, &orders_app, &leads_app,
-	                                       NULL };
+const struct sim_app *const sim_apps[] = { &counter_app, &loop_app,    &orders_app,
+	                                   &leads_app,   &archive_app, NULL };
 
 static char running[160]; /* what a crash handler tells */
 
@@ -63,6 +64,8 @@ static void add_totals(struct sim_stats *to, const struct sim_stats *s)
 	p->claims += s->process.claims;
 	p->rebuilds += s->process.rebuilds;
 	p->timers += s->process.timers;
+	p->archived += s->process.archived;
+	p->archive_reads += s->process.archive_reads;
 	to->calls = s->calls;
 	to->own_steps = s->own_steps;
 }

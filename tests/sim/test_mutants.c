@@ -21,6 +21,7 @@
 
 #include "common/base/must.h"
 #include "common/runtime/mutant.h"
+#include "tests/sim/archive_app.h"
 #include "tests/sim/counter_app.h"
 #include "tests/sim/runs.h"
 
@@ -63,6 +64,12 @@ struct found {
 	struct sim_record record;
 };
 
+/* The counter archives nothing. */
+static const struct sim_app *app_of(const struct mutation *m)
+{
+	return m && str_starts(str_from_c(m->name), STR("archive_")) ? &archive_app : &counter_app;
+}
+
 static bool notices(const struct mutation *m, uint64_t seed, struct found *found)
 {
 	struct sim_options options = {
@@ -70,7 +77,7 @@ static bool notices(const struct mutation *m, uint64_t seed, struct found *found
 	};
 
 	found->seed = seed;
-	return !sim_run(&counter_app, &options, &found->record);
+	return !sim_run(app_of(m), &options, &found->record);
 }
 
 static uint64_t kept_seed(const struct mutation *m)
@@ -155,7 +162,7 @@ static int replay(const struct arguments *a)
 		options.store_mutants = a->only->store;
 		options.broker_mutants = a->only->broker;
 	}
-	return sim_replay(&counter_app, &options);
+	return sim_replay(app_of(a->only), &options);
 }
 
 int main(int argc, char **argv)

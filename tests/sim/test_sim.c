@@ -32,11 +32,12 @@ static void print_totals(const struct sim_app *app, unsigned runs, double second
 	       " crashes, %" PRIu64 " deaths of poison, %" PRIu64 " expels, %" PRIu64
 	       " rollbacks; records folded %" PRIu64 ", outputs %" PRIu64 ", transactions %" PRIu64
 	       ", aborts %" PRIu64 ", unknown %" PRIu64 ", flushes %" PRIu64 ", refused %" PRIu64
-	       ", claims %" PRIu64 ", rebuilds %" PRIu64 ", timers %" PRIu64 "\n",
+	       ", claims %" PRIu64 ", rebuilds %" PRIu64 ", timers %" PRIu64 ", archived %" PRIu64
+	       ", read again %" PRIu64 "\n",
 	       app->name, runs, seconds, runs / seconds, t->steps, t->crashes, t->poisoned,
 	       t->expels, t->rollbacks, p->records, t->outputs, p->transactions, p->aborts,
 	       p->unknown_outcomes, p->flushes, p->flush_refusals, p->claims, p->rebuilds,
-	       p->timers);
+	       p->timers, p->archived, p->archive_reads);
 }
 
 struct extent {

@@ -56,6 +56,8 @@ static void add_stats(struct sim_stats *stats, const struct process_stats *s)
 	sum->claims += s->claims;
 	sum->rebuilds += s->rebuilds;
 	sum->timers += s->timers;
+	sum->archived += s->archived;
+	sum->archive_reads += s->archive_reads;
 }
 
 void sim_process_kill(struct sim_world *w, struct sim_process *p, const char *how)

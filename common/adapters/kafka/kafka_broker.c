@@ -15,6 +15,7 @@
 #include "common/adapters/kafka/kafka_fence.h"
 #include "common/adapters/kafka/kafka_input.h"
 #include "common/adapters/kafka/kafka_publisher.h"
+#include "common/adapters/kafka/kafka_recall.h"
 #include "common/adapters/kafka/kafka_reference.h"
 #include "common/base/failpoint.h"
 #include "common/base/memory.h"
@@ -28,6 +29,7 @@ struct kafka_broker {
 	struct kafka_fencer *fencer;
 	struct kafka_appender *appender;
 	struct kafka_reference *reference;
+	struct kafka_recall *recall;
 	struct kafka_contact *contact;
 	bool leaves;                             /* the group, and does not join it any more */
 	char cluster_id[KAFKA_CLUSTER_ID_BYTES]; /* "": not known yet */
@@ -117,6 +119,14 @@ static void port_read_reference(void *self, int64_t from, uint64_t ticket)
 	kafka_reference_read(b->reference, from, ticket);
 }
 
+static void port_read_at(void *self, int32_t partition, uint64_t ticket, const int64_t *offsets,
+                         unsigned count)
+{
+	struct kafka_broker *b = self;
+
+	kafka_recall_read(b->recall, partition, ticket, offsets, count);
+}
+
 static int32_t port_partitions(void *self, struct str topic)
 {
 	struct kafka_broker *b = self;
@@ -146,6 +156,7 @@ static void fill_port(struct kafka_broker *b, struct broker *out)
 		.reopen = port_reopen,
 		.append = port_append,
 		.read_reference = port_read_reference,
+		.read_at = port_read_at,
 		.partitions = port_partitions,
 		.logic = port_logic,
 	};
@@ -162,6 +173,7 @@ static struct rc open_parts(struct kafka_broker *b, struct inbox *inbox)
 	TRY(kafka_fencer_new(b->options, inbox, &b->fencer));
 	TRY(kafka_reference_new(b->options, inbox, &b->reference));
 	TRY(kafka_appender_new(b->options, inbox, &b->appender));
+	b->recall = kafka_recall_new(b->options, inbox);
 	return kafka_contact_new(b->options, kafka_input_client(b->input),
 	                         kafka_cursor_client(b->cursor), &b->contact);
 }
@@ -244,6 +256,7 @@ void kafka_broker_free(struct kafka_broker *b)
 	if (!b)
 		return;
 	kafka_contact_free(b->contact);
+	kafka_recall_free(b->recall);
 	kafka_appender_free(b->appender);
 	kafka_reference_free(b->reference);
 	kafka_fencer_free(b->fencer);

@@ -3,7 +3,8 @@
  * The broker port over Apache Kafka and librdkafka (2.14.2 or later).
  *
  * One consumer with a queue a partition, one transactional producer on a thread
- * of its own, one plain producer for timers, one reader of the reference topic.
+ * of its own, one plain producer for timers, one reader of the reference topic
+ * and, once needed, one of archive records.
  * Blocking calls have lanes (threads) of their own, so that a transaction, a
  * pending offset and a fenced producer never wait for each other. The port's
  * functions are called on one thread, the fold thread. Options are borrowed for

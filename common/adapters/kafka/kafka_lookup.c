@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The simple consumer is started at the offset and stopped at the first thing that it brings.
+ */
+#include "common/adapters/kafka/kafka_lookup.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "common/adapters/kafka/kafka_query.h"
+#include "common/adapters/system_clock.h"
+#include "common/base/memory.h"
+
+#define POLL_MS 100
+
+struct kafka_lookup {
+	const struct kafka_options *options;
+	char *name; /* of the topic */
+	const atomic_bool *stopping;
+	struct kafka_client client;
+	rd_kafka_topic_t *topic; /* NULL: not open */
+};
+
+struct kafka_lookup *kafka_lookup_new(const struct kafka_options *options, const char *topic,
+                                      const atomic_bool *stopping)
+{
+	struct kafka_lookup *l = memory_new(sizeof(*l));
+
+	l->options = options;
+	l->name = memory_copy(str_from_c(topic));
+	l->stopping = stopping;
+	return l;
+}
+
+static void close_consumer(struct kafka_lookup *l)
+{
+	if (l->topic)
+		rd_kafka_topic_destroy(l->topic);
+	l->topic = NULL;
+	kafka_client_close(&l->client);
+}
+
+void kafka_lookup_free(struct kafka_lookup *l)
+{
+	if (!l)
+		return;
+	close_consumer(l);
+	free(l->name);
+	free(l);
+}
+
+static struct rc configure(const struct kafka_options *options, rd_kafka_conf_t *conf)
+{
+	static const struct kafka_property fixed[] = {
+		{ "enable.auto.commit", "false" },
+		{ "enable.auto.offset.store", "false" },
+		{ "isolation.level", "read_committed" },
+		{ "auto.offset.reset", "error" },
+		{ "enable.partition.eof", "true" },
+		/* A broker sends the first batch whatever its size, and little behind it. */
+		{ "fetch.message.max.bytes", "16384" },
+		/* Nothing is fetched ahead, and the next lookup waits for no earlier one. */
+		{ "queued.min.messages", "1" },
+		{ "fetch.queue.backoff.ms", "1" },
+		{ "fetch.wait.max.ms", "1" },
+		{ "fetch.min.bytes", "1" },
+		{ "fetch.error.backoff.ms", "20" },
+	};
+
+	TRY(kafka_query_configure(options, conf));
+	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
+		TRY(kafka_conf_put(conf, fixed[i].name, fixed[i].value));
+	kafka_conf_keep_trouble(conf);
+	return OK;
+}
+
+/* Leaders are asked for at once: by itself librdkafka does that up to a second later. */
+static struct rc open_consumer(struct kafka_lookup *l)
+{
+	const struct rd_kafka_metadata *found;
+	rd_kafka_conf_t *conf;
+	struct rc rc;
+
+	TRY(kafka_conf_new(l->options, &conf));
+	rc = configure(l->options, conf);
+	if (!rc_ok(rc)) {
+		rd_kafka_conf_destroy(conf);
+		return rc;
+	}
+	TRY(kafka_client_open(&l->client, RD_KAFKA_CONSUMER, conf));
+	l->topic = rd_kafka_topic_new(l->client.rk, l->name, NULL);
+	if (!l->topic)
+		return kafka_fail(rd_kafka_last_error(), l->name);
+	TRY(kafka_fail(rd_kafka_metadata(l->client.rk, 0, l->topic, &found, QUERY_TIMEOUT_MS),
+	               "requesting topic metadata"));
+	rd_kafka_metadata_destroy(found);
+	return OK;
+}
+
+/* RC_NOT_FOUND: the first thing that comes is not the record. */
+static struct rc receive(struct kafka_lookup *l, int32_t partition, int64_t offset,
+                         struct arena *arena, struct message *out)
+{
+	int64_t until_ms = system_now_ms() + KAFKA_LOOKUP_TIMEOUT_MS;
+	rd_kafka_message_t *record;
+	struct rc rc = { RC_NOT_FOUND };
+
+	while (!(record = rd_kafka_consume(l->topic, partition, POLL_MS)))
+		if (system_now_ms() >= until_ms || (l->stopping && atomic_load(l->stopping)))
+			return rc_fail(RC_UNAVAILABLE, "no response");
+	if (!record->err && record->offset == offset) {
+		*out = kafka_message_copy(record, arena);
+		rc = OK;
+	} else if (record->err != RD_KAFKA_RESP_ERR__PARTITION_EOF &&
+	           record->err != RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && record->err) {
+		rc = kafka_fail(record->err, rd_kafka_message_errstr(record));
+	}
+	rd_kafka_message_destroy(record);
+	return rc;
+}
+
+/* "Out of range" is also said by a replica that lags: only the log's start tells a deletion. */
+static struct rc look_up(struct kafka_lookup *l, int32_t partition, int64_t offset,
+                         struct arena *arena, struct message *out, int64_t *log_start)
+{
+	int64_t end;
+	struct rc rc;
+
+	if (!l->topic)
+		TRY(open_consumer(l));
+	if (rd_kafka_consume_start(l->topic, partition, offset) != 0)
+		return kafka_fail(rd_kafka_last_error(), "starting to read");
+	rc = receive(l, partition, offset, arena, out);
+	rd_kafka_consume_stop(l->topic, partition);
+	if (rc.code != RC_NOT_FOUND)
+		return rc;
+	TRY(kafka_fail(rd_kafka_query_watermark_offsets(l->client.rk, l->name, partition, log_start,
+	                                                &end, QUERY_TIMEOUT_MS),
+	               "reading the offsets of a topic"));
+	if (offset < *log_start)
+		return rc_fail(RC_NOT_FOUND, "the record was deleted: the log starts at %" PRId64,
+		               *log_start);
+	return rc_fail(RC_NOT_FOUND, "there is no such record");
+}
+
+/* After trouble the next call begins with a new client, which knows the leaders of then. */
+struct rc kafka_lookup_at(struct kafka_lookup *l, int32_t partition, int64_t offset,
+                          struct arena *arena, struct message *out, int64_t *log_start)
+{
+	struct rc rc = look_up(l, partition, offset, arena, out, log_start);
+
+	if (l->client.rk)
+		rc = kafka_client_explain(&l->client, rc);
+	if (!rc_ok(rc) && rc.code != RC_NOT_FOUND)
+		close_consumer(l);
+	return rc_within(rc, "%s/%" PRId32 "/%" PRId64, l->name, partition, offset);
+}
