@@ -49,6 +49,10 @@ channels:
         $ref: '#/components/messages/payment.voided'
       tallyworks.order.recalculated:
         $ref: '#/components/messages/tallyworks.order.recalculated'
+      tallyworks.entities.archived:
+        $ref: '#/components/messages/tallyworks.entities.archived'
+      tallyworks.entities.restored:
+        $ref: '#/components/messages/tallyworks.entities.restored'
       tallyworks.timer.due:
         $ref: '#/components/messages/tallyworks.timer.due'
       tallyworks.reference.advanced:
@@ -996,6 +1000,46 @@ components:
                   const: tallyworks.order.recalculated
                 data:
                   $ref: ./control/tallyworks.order.recalculated.schema.json
+    tallyworks.entities.archived:
+      name: tallyworks.entities.archived
+      contentType: application/cloudevents+json
+      bindings:
+        kafka:
+          bindingVersion: 0.5.0
+          key:
+            type: string
+      payload:
+        schemaFormat: application/schema+json;version=2020-12
+        schema:
+          allOf:
+            - $ref: ./envelope.schema.json
+            - required:
+                - data
+              properties:
+                type:
+                  const: tallyworks.entities.archived
+                data:
+                  $ref: ./control/tallyworks.entities.archived.schema.json
+    tallyworks.entities.restored:
+      name: tallyworks.entities.restored
+      contentType: application/cloudevents+json
+      bindings:
+        kafka:
+          bindingVersion: 0.5.0
+          key:
+            type: string
+      payload:
+        schemaFormat: application/schema+json;version=2020-12
+        schema:
+          allOf:
+            - $ref: ./envelope.schema.json
+            - required:
+                - data
+              properties:
+                type:
+                  const: tallyworks.entities.restored
+                data:
+                  $ref: ./control/tallyworks.entities.restored.schema.json
     tallyworks.timer.due:
       name: tallyworks.timer.due
       contentType: application/cloudevents+json

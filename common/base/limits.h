@@ -39,6 +39,8 @@
 #define LIMIT_COMPONENTS 16       /* of a plan */
 #define LIMIT_MONTH_LINES 4096    /* of a payee's month, and parts of a total: month_limit */
 #define LIMIT_BLOCK_ENTRIES 65536 /* entries of an internal block */
+#define LIMIT_ARCHIVE_DOCUMENTS 200 /* of one archive record ... */
+#define LIMIT_ARCHIVE_BYTES 900000  /* ... and their text in it */
 #define LIMIT_AMOUNT INT64_C(1000000000000000) /* one amount, minor units: 10^15 */
 #define LIMIT_TIME_AHEAD_MS INT64_C(86400000)  /* event time after the broker's timestamp */
 
@@ -57,6 +59,7 @@
 #define LIMIT_BLOCK_BYTES 900000        /* an internal block is cut above it */
 #define LIMIT_TIMERS 16384              /* of one shard, in memory: the earliest */
 #define LIMIT_TIMERS_AT_ONCE 512        /* due ones in a shard's log that others stand behind */
+#define LIMIT_ARCHIVE_READS 8           /* archive records that a shard reads at once */
 #define LIMIT_METADATA_BYTES 1024       /* K's metadata */
 #define LIMIT_DANGER_OFFSETS 65536      /* tried in steps after a death, at most */
 #define LIMIT_POISON_DEATHS 3           /* of one record tried alone: then it goes to the DLQ */

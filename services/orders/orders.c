@@ -57,6 +57,17 @@ static const struct entity order_entity = {
 	.pattern = "order:<order_id>",
 	.owner = owner_is_id,
 	.due_ms = due_ms,
+	.archive_since = ORDERS_OVERLAYS,
+	.archive_prefix = STR_INIT("archived:"),
+};
+
+static const struct redis_key keys[] = {
+	{ "archived:<order_id>", "string",
+	  "In the place of `order:<order_id>` after `tallyctl archive`: the offset of the record "
+	  "in "
+	  "the order's partition of `orders` that has the document.",
+	  STR_INIT("archived:"), owner_is_id },
+	{ 0 },
 };
 
 const struct worker orders_worker = {
@@ -70,7 +81,7 @@ const struct worker orders_worker = {
 	.entities = (const struct entity *const[]){ &order_entity, NULL },
 	.outputs = (const struct output *const[]){ &orders_credits, &orders_measures,
 	                                           &orders_progress, &orders_signals, NULL },
-	.keys = (const struct redis_key[]){ { 0 } },
+	.keys = keys,
 	.on_timer = on_timer,
 	.check = check_alone,
 };

@@ -172,7 +172,7 @@ void fake_init(struct fake_ports *f)
 	};
 	f->ports = (struct ports){
 		.broker = { f, take, give_back, poll_group, read_cursor, start, unassign, publish,
-		            fence, reopen, append, read_reference, partitions, logic },
+		            fence, reopen, append, read_reference, NULL, partitions, logic },
 		.store = { f, claim, unclaim, load, flush, check, wipe, try_offsets, read_due },
 		.clock = { f, now_ms, wall_ms },
 		.inbox = inbox_new(),

@@ -324,18 +324,21 @@ struct rc redis_admin_scan(struct redis_admin *admin, void (*each)(void *self, s
 
 static void append_pair(struct redis_admin *admin, const struct write *w, const struct pair *pair)
 {
+	static const struct str verbs[][2] = {
+		[WRITE_VALUE] = { STR_INIT("SET"), STR_INIT("UNLINK") },
+		[WRITE_FIELDS] = { STR_INIT("HSET"), STR_INIT("HDEL") },
+		[WRITE_SCORES] = { STR_INIT("ZADD"), STR_INIT("ZREM") },
+	};
 	bool removed = !pair->value.ptr;
 	struct command command;
 
 	buf_clear(&admin->commands);
 	command_begin(&command, &admin->commands);
-	command_add(&command, w->kind == WRITE_VALUE    ? STR("SET")
-	                      : w->kind == WRITE_FIELDS ? removed ? STR("HDEL") : STR("HSET")
-	                      : removed ? STR("ZREM")
-	                                                : STR("ZADD"));
+	command_add(&command, verbs[w->kind][removed]);
 	command_add_joined(&command, admin->connection.options->prefix, w->key, STR(""));
 	if (w->kind == WRITE_VALUE) {
-		command_add(&command, pair->value);
+		if (!removed)
+			command_add(&command, pair->value);
 	} else if (removed) {
 		command_add(&command, pair->name);
 	} else {

@@ -166,7 +166,28 @@ static void put_value(struct encoding *e, const struct write *write)
 
 static bool is_lasting_value(const struct write *write)
 {
-	return write->kind == WRITE_VALUE && !write->expires_ms;
+	return write->kind == WRITE_VALUE && !write->expires_ms && write->pairs[0].value.ptr;
+}
+
+static bool is_removed_value(const struct write *write)
+{
+	return write->kind == WRITE_VALUE && !write->pairs[0].value.ptr;
+}
+
+/* Whole keys that go, in one command. */
+static void put_removals(struct encoding *e, const struct flush *flush)
+{
+	unsigned count = 0;
+	struct command c;
+
+	for (unsigned i = 0; i < flush->write_count; i++)
+		count += is_removed_value(flush->writes[i]);
+	if (count == 0)
+		return;
+	c = begin(e, STR("UNLINK"), count);
+	for (unsigned i = 0; i < flush->write_count; i++)
+		if (is_removed_value(flush->writes[i]))
+			add_key(e, &c, flush->writes[i]->key);
 }
 
 /* Whole keys: those that stay in one command. */
@@ -250,6 +271,7 @@ static unsigned put_transaction(struct encoding *e, const struct flush *flush, b
 	e->commands = 0;
 	begin(e, STR("MULTI"), 0);
 	put_values(e, flush);
+	put_removals(e, flush);
 	for (unsigned i = 0; i < e->group_count; i++) {
 		put_group(e, &e->groups[i], false);
 		put_group(e, &e->groups[i], true);
