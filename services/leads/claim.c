@@ -257,3 +257,22 @@ bool claims_are_others(const struct folding *f, struct str partner_id)
 	}
 	return others;
 }
+
+/* As a visit, but an order waits for no lead (docs/contract/balances.md, "Prices, contracts,
+ * claims"). */
+bool claims_judge_sale(const struct folding *f, const struct sale *sale)
+{
+	const struct prospect_lead *lead = THING_FIND(&f->prospect->leads, sale->lead_id);
+	struct signal_label label = { STR("order_id"), sale->order_id };
+
+	if (!claims_are_others(f,
+	                       lead && !sale->partner_id.ptr ? lead->partner_id : sale->partner_id))
+		return false;
+	signal_send(f, (struct signal){ .name = STR("order_conflict"),
+	                                .labels = { &label, 1, 1 },
+	                                .level = STR("warning"),
+	                                .has_once = true,
+	                                .once = true,
+	                                .reason = sale->order_id });
+	return true;
+}

@@ -2,26 +2,29 @@
 /*
  * Leads: all that is between a company and a customer before the order.
  *
- * Two entities a customer. The document `prospect:<customer_key>` has its leads,
+ * Three entities a customer. The document `prospect:<customer_key>` has its leads,
  * partners' claims, visits, opportunities and complaints, each in a file of this
  * folder. Here is what their events share: they arrive at an instant, whatever was
  * due by then happens first, and what names a thing that is not there yet waits.
- * The document `history:<customer_key>` has its lists and contacts (customer.h).
+ * The document `history:<customer_key>` has its lists and contacts (customer.h), and
+ * `buyer:<customer_key>` its purchases (buyer.h).
  *
- * Source of the rules: docs/contract/leads.md, docs/contract/campaigns.md.
+ * Source of the rules: docs/contract/leads.md, docs/contract/campaigns.md,
+ * docs/contract/balances.md.
  */
 #include "common/base/limits.h"
 #include "common/runtime/held.h"
 #include "common/runtime/ids.h"
 #include "services/fold.h"
+#include "services/leads/buyer.h"
 #include "services/leads/customer.h"
 #include "services/leads/versions.h"
 #include "services/workers.h"
 
 /* ---- what the worker is ------------------------------------------------------ */
 
-static reads_fn reads_customer, reads_history;
-static fold_fn on_event, on_contact_event, on_timer;
+static reads_fn reads_customer, reads_history, reads_purchase, reads_sale;
+static fold_fn on_event, on_contact_event, on_sale, on_timer;
 static int64_t due_ms(const void *prospect);
 static struct verdict check_alone(const struct event *);
 
@@ -45,6 +48,12 @@ static apply_fn *const apply[] = {
 #undef APPLY_EVENT
 };
 
+static const struct input entries[] = {
+	{ "purchase", &purchase_type, reads_purchase, on_purchase },
+	{ "sale", &sale_type, reads_sale, on_sale },
+	{ 0 },
+};
+
 static const struct entity prospect_entity = {
 	.name = "prospect",
 	.type = &prospect_type,
@@ -61,6 +70,15 @@ static const struct entity history_entity = {
 	.form = ENTITY_DOCUMENT,
 	.prefix = STR_INIT("history:"),
 	.pattern = "history:<customer_key>",
+	.owner = owner_is_id,
+};
+
+static const struct entity buyer_entity = {
+	.name = "buyer",
+	.type = &buyer_type,
+	.form = ENTITY_DOCUMENT,
+	.prefix = STR_INIT("buyer:"),
+	.pattern = "buyer:<customer_key>",
 	.owner = owner_is_id,
 };
 
@@ -133,7 +151,10 @@ const struct worker leads_worker = {
 	.key = "customer_key",
 	.logic_version = 2,
 	.inputs = inputs,
-	.entities = (const struct entity *const[]){ &prospect_entity, &history_entity, NULL },
+	.entries = entries,
+	.blocks_are_named = true,
+	.entities = (const struct entity *const[]){ &prospect_entity, &history_entity,
+	                                            &buyer_entity, NULL },
 	.outputs = (const struct output *const[]){ &figures_output, &leads_turns, &leads_activities,
 	                                           &leads_signals, &leads_rulings, &leads_allowed,
 	                                           &suppressed_output, NULL },
@@ -228,6 +249,16 @@ static void reads_history(const struct event *event, struct reads *reads)
 {
 	if (key_is_right(event))
 		reads_add(reads, &history_entity, event->key);
+}
+
+static void reads_purchase(const struct event *event, struct reads *reads)
+{
+	reads_add(reads, &buyer_entity, ((const struct purchase *)event->data)->customer_key);
+}
+
+static void reads_sale(const struct event *event, struct reads *reads)
+{
+	reads_add(reads, &prospect_entity, ((const struct sale *)event->data)->customer_key);
 }
 
 static struct verdict check_envelope(const struct event *event)
@@ -371,6 +402,19 @@ static bool pass_time(struct folding *f, int64_t until_ms)
 	return passed;
 }
 
+/* When the record arrives, which is never before the last one; what is due by then has happened. */
+static int64_t catch_up(struct folding *f)
+{
+	const struct prospect_internal *internal = &f->prospect->internal;
+	int64_t arrival_ms = f->event->broker_ms;
+
+	if (internal->has_arrived_ms && internal->arrived_ms > arrival_ms)
+		arrival_ms = internal->arrived_ms;
+	if (pass_time(f, arrival_ms))
+		effects_keep_changes(f->out);
+	return arrival_ms;
+}
+
 static struct verdict on_timer(const struct event *event, struct view *view,
                                const struct reference *ref, struct effects *out)
 {
@@ -447,7 +491,6 @@ static struct verdict on_event(const struct event *event, struct view *view,
 	struct folding f = {
 		.customer_key = event->key, .view = view, .ref = ref, .out = out, .event = event
 	};
-	int64_t arrival_ms = event->broker_ms;
 
 	if (!knows_surveys(ref) && str_eq(event->type, STR("survey.answered")))
 		return REJECT(REASON_UNKNOWN_TYPE, "/type");
@@ -458,11 +501,25 @@ static struct verdict on_event(const struct event *event, struct view *view,
 		f.customer = view_at(view, 1);
 		f.customer_view = 1;
 	}
-	if (f.prospect->internal.has_arrived_ms && f.prospect->internal.arrived_ms > arrival_ms)
-		arrival_ms = f.prospect->internal.arrived_ms;
-	if (pass_time(&f, arrival_ms))
-		effects_keep_changes(out);
-	return take(&f, event, arrival_ms);
+	return take(&f, event, catch_up(&f));
+}
+
+/* An order is judged by the claims, and leaves nothing in the record. */
+static struct verdict on_sale(const struct event *event, struct view *view,
+                              const struct reference *ref, struct effects *out)
+{
+	const struct sale *sale = event->data;
+	struct folding f = { .prospect = view_at(view, 0),
+		             .customer_key = sale->customer_key,
+		             .view = view,
+		             .ref = ref,
+		             .out = out,
+		             .event = event };
+
+	if (!knows_orders(ref))
+		return REJECT(REASON_UNKNOWN_TYPE, "");
+	f.now_ms = catch_up(&f);
+	return claims_judge_sale(&f, sale) ? APPLY : SKIP("against no claim");
 }
 
 /* Nothing waits for contacts, and no time passes for them. */

@@ -185,6 +185,8 @@ bool deadline_passes(const struct folding *);
 
 /* Have only other partners a claim to the customer? */
 bool claims_are_others(const struct folding *, struct str partner_id);
+/* The alert order_conflict, if the order is against one. False: it is not. */
+bool claims_judge_sale(const struct folding *, const struct sale *);
 int64_t claims_due_ms(const struct prospect *);
 /* One that ends now ends; false: none does. */
 bool claim_expires(const struct folding *);

@@ -51,4 +51,11 @@ static inline bool knows_surveys(const struct reference *ref)
 	return ref->logic_version >= 2;
 }
 
+/* The entries purchase and sale, of tally-orders. */
+#define LEADS_PURCHASES 2
+static inline bool knows_orders(const struct reference *ref)
+{
+	return ref->logic_version >= LEADS_PURCHASES;
+}
+
 #endif

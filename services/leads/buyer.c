@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "services/leads/buyer.h"
+
+#include "common/base/limits.h"
+#include "services/answers.h"
+#include "services/fold.h"
+#include "services/leads/versions.h"
+
+struct buying {
+	struct buyer *buyer;
+	struct view *view;
+	struct effects *out;
+};
+
+/* ---- figures ----------------------------------------------------------------- */
+
+static void count(const struct buying *b, const struct buyer_purchase *purchase,
+                  int64_t new_customers, int64_t repeat_orders)
+{
+	struct measure_sink sink = figures_sink(b->out);
+	struct payee_scopes payees[LIMIT_SPLITS];
+
+	for (uint32_t i = 0; i < purchase->payees.count; i++) {
+		const struct buyer_payee *payee = &purchase->payees.items[i];
+
+		payees[i] = (struct payee_scopes){ payee->payee_id, payee->team_id, payee->city_id,
+			                           payee->region_id };
+	}
+	measure_purchase(purchase->day,
+	                 &(struct lead_figures){ .new_customers = new_customers,
+	                                         .repeat_orders = repeat_orders },
+	                 &(struct whole_scopes){ purchase->channel_id, purchase->partner_id,
+	                                         purchase->project_id, purchase->campaign_id },
+	                 payees, purchase->payees.count, &sink);
+}
+
+/* ---- the list ---------------------------------------------------------------- */
+
+/* By time, then order_id. */
+static int purchase_cmp(const void *one, const void *other)
+{
+	const struct buyer_purchase *a = one, *b = other;
+
+	return a->time_ms != b->time_ms ? (a->time_ms < b->time_ms ? -1 : 1)
+	                                : str_cmp(a->order_id, b->order_id);
+}
+
+/* Its place; count: it is not listed. */
+static uint32_t find(const struct buyer_purchase_list *list, struct str order_id)
+{
+	uint32_t i = 0;
+
+	while (i < list->count && !str_eq(list->items[i].order_id, order_id))
+		i++;
+	return i;
+}
+
+/* Room in the list is no use to it: one that is only counted may be earlier. */
+static bool is_further(const struct buyer *buyer, const struct buyer_purchase *purchase)
+{
+	struct buyer_purchase first = { .order_id = buyer->further.order_id,
+		                        .time_ms = buyer->further.time_ms };
+
+	return buyer->has_further && purchase_cmp(purchase, &first) >= 0;
+}
+
+static void keep(const struct buying *b, const struct buyer_purchase *purchase)
+{
+	struct buyer_purchase *kept = VIEW_PUSH(b->view, 0, &b->buyer->purchases);
+
+	*kept = *purchase;
+	kept->payees = (struct buyer_payee_list){ 0 };
+	view_keep_texts(b->view, 0, &buyer_purchase_type, kept);
+	for (uint32_t i = 0; i < purchase->payees.count; i++) {
+		struct buyer_payee *payee = VIEW_PUSH(b->view, 0, &kept->payees);
+
+		*payee = purchase->payees.items[i];
+		view_keep_texts(b->view, 0, &buyer_payee_type, payee);
+	}
+	LIST_SETTLE_LAST(&b->buyer->purchases, purchase_cmp);
+}
+
+static void forget_last(struct buyer *buyer)
+{
+	const struct buyer_purchase *last = &buyer->purchases.items[buyer->purchases.count - 1];
+
+	buyer->has_further = true;
+	buyer->further = (struct buyer_further){ .count = buyer->further.count + 1,
+		                                 .time_ms = last->time_ms,
+		                                 .order_id = last->order_id };
+	LIST_REMOVE(&buyer->purchases, buyer->purchases.count - 1);
+}
+
+/* ---- one more, one fewer ----------------------------------------------------- */
+
+static void add(const struct buying *b, const struct buyer_purchase *purchase)
+{
+	struct buyer_purchase_list *list = &b->buyer->purchases;
+	bool first;
+
+	if (is_further(b->buyer, purchase)) {
+		b->buyer->further.count++;
+		count(b, purchase, 0, 1);
+		return;
+	}
+	keep(b, purchase);
+	first = str_eq(list->items[0].order_id, purchase->order_id);
+	count(b, purchase, first, !first);
+	if (first && list->count > 1)
+		count(b, &list->items[1], -1, 1);
+	if (list->count > LIMIT_BUYER_PURCHASES)
+		forget_last(b->buyer);
+}
+
+/* When the first goes, the next takes its place. */
+static void take_listed(const struct buying *b, uint32_t at)
+{
+	struct buyer_purchase_list *list = &b->buyer->purchases;
+
+	count(b, &list->items[at], -(at == 0), -(at > 0));
+	LIST_REMOVE(list, at);
+	if (at == 0 && list->count > 0)
+		count(b, &list->items[0], 1, -1);
+}
+
+static void take_further(const struct buying *b, const struct buyer_purchase *purchase)
+{
+	count(b, purchase, 0, -1);
+	if (--b->buyer->further.count > 0)
+		return;
+	b->buyer->has_further = false;
+	b->buyer->further = (struct buyer_further){ 0 };
+}
+
+static void open_record(const struct buying *b, const struct event *event, struct str customer_key)
+{
+	if (b->buyer->customer_key.ptr)
+		return;
+	b->buyer->customer_key = view_keep(b->view, 0, customer_key);
+	b->buyer->shard =
+		view_keep(b->view, 0,
+	                  arena_printf(effects_arena(b->out), "%.*s/%d", STR_ARG(event->at.topic),
+	                               (int)event->at.partition));
+}
+
+/* A listed order is never there twice, also where an entry comes late from the DLQ. */
+struct verdict on_purchase(const struct event *event, struct view *view,
+                           const struct reference *ref, struct effects *out)
+{
+	const struct purchase *change = event->data;
+	const struct buying b = { view_at(view, 0), view, out };
+	uint32_t at;
+
+	if (!knows_orders(ref))
+		return REJECT(REASON_UNKNOWN_TYPE, "");
+	if (!change->has_was && !change->has_now)
+		return REJECT(REASON_MISSING_FIELD, "/now");
+	at = find(&b.buyer->purchases, (change->has_now ? &change->now : &change->was)->order_id);
+	if (at < b.buyer->purchases.count)
+		take_listed(&b, at);
+	else if (change->has_was && is_further(b.buyer, &change->was))
+		take_further(&b, &change->was);
+	else if (!change->has_now)
+		return SKIP("not counted");
+	open_record(&b, event, change->customer_key);
+	if (change->has_now)
+		add(&b, &change->now);
+	return APPLY;
+}
