@@ -13,6 +13,8 @@
 #include "common/base/limits.h"
 #include "common/runtime/held.h"
 #include "services/orders/crediting.h"
+#include "services/orders/customers.h"
+#include "services/orders/debt.h"
 #include "services/orders/ledger.h"
 #include "services/orders/progress.h"
 #include "services/orders/rules.h"
@@ -27,8 +29,8 @@ static const struct text_field {
 		STR_INIT(#field), offsetof(struct order_amended, field), \
 			offsetof(struct order, field)                    \
 	}
-	TEXT(customer_key), TEXT(channel_id), TEXT(partner_id),
-	TEXT(campaign_id),  TEXT(lead_id),    TEXT(project_id),
+	TEXT(customer_key), TEXT(channel_id), TEXT(partner_id),      TEXT(campaign_id),
+	TEXT(lead_id),      TEXT(project_id), TEXT(buyer_region_id), TEXT(stock_location_id),
 #undef TEXT
 };
 #define TEXT_FIELDS (sizeof(text_fields) / sizeof(text_fields[0]))
@@ -40,16 +42,7 @@ static struct str text_at(const void *record, size_t place)
 
 const struct order_amended *amended_of(const struct folding *f, const struct held *fact)
 {
-	const struct order_amended *data =
-		f->data ? f->data : held_event(fact, &order_amended_type, f->topic, f->out).data;
-	struct order_amended *known;
-
-	if (!f->rules->ignores_overlays || !data->overlays.items)
-		return data;
-	known = arena_alloc(effects_arena(f->out), sizeof(*known));
-	*known = *data;
-	known->overlays = (struct order_created_overlay_list){ 0 };
-	return known;
+	return f->data ? f->data : held_event(fact, &order_amended_type, f->topic, f->out).data;
 }
 
 static bool is_removed(const struct order_amended *amended, struct str field)
@@ -65,7 +58,7 @@ static bool is_removed(const struct order_amended *amended, struct str field)
 static struct verdict check_named(const struct order_amended *amended)
 {
 	bool any = amended->splits.items || amended->overlays.items || amended->has_amount_minor ||
-	           amended->removed.count;
+	           amended->has_pay_by_day || amended->removed.count;
 
 	for (size_t i = 0; i < TEXT_FIELDS; i++) {
 		bool given = text_at(amended, text_fields[i].amended).ptr != NULL;
@@ -76,6 +69,7 @@ static struct verdict check_named(const struct order_amended *amended)
 	}
 	if ((amended->splits.items && is_removed(amended, STR("splits"))) ||
 	    (amended->overlays.items && is_removed(amended, STR("overlays"))) ||
+	    (amended->has_pay_by_day && is_removed(amended, STR("pay_by"))) ||
 	    (amended->lines.items && is_removed(amended, STR("lines"))))
 		return REJECT(REASON_BAD_FIELD, "/data/removed");
 	if ((amended->lines.items || is_removed(amended, STR("lines"))) &&
@@ -171,21 +165,50 @@ static void amend_splits(const struct folding *f, const struct order_amended *am
 	record_keep_splits(f, splits, frozen, amended->splits.count);
 }
 
-void apply_amended(const struct folding *f, const struct held *fact)
+/* True: it is the latest that names the partner. */
+static bool amend_texts(const struct folding *f, const struct order_amended *amended,
+                        const struct held *fact)
 {
-	const struct order_amended *amended = amended_of(f, fact);
-	struct order *order = f->order;
-	struct str partner_id = order->partner_id;
+	bool partner = false;
 
 	for (size_t i = 0; i < TEXT_FIELDS; i++) {
 		const struct text_field *field = &text_fields[i];
 		struct str value = text_at(amended, field->amended);
 
-		if ((value.ptr || is_removed(amended, field->name)) &&
-		    is_latest(f, field->name, fact))
-			*(struct str *)(void *)((char *)order + field->order) =
-				view_keep(f->view, 0, value);
+		if (!(value.ptr || is_removed(amended, field->name)) ||
+		    !is_latest(f, field->name, fact))
+			continue;
+		*(struct str *)(void *)((char *)f->order + field->order) =
+			view_keep(f->view, 0, value);
+		partner = partner || field->order == offsetof(struct order, partner_id);
 	}
+	return partner;
+}
+
+/* docs/contract/balances.md "Stock and accounts": only pay_by and the partner change the due date,
+ * and the partner only where the order names none. */
+static void amend_due_date(const struct folding *f, const struct order_amended *amended,
+                           const struct held *fact, bool names_partner)
+{
+	bool names_day = (amended->has_pay_by_day || is_removed(amended, STR("pay_by"))) &&
+	                 is_latest(f, STR("pay_by"), fact);
+	bool has_own = f->order->has_pay_by_day && !f->order->internal.on_credit;
+
+	if (names_day && amended->has_pay_by_day)
+		debt_set_pay_by(f->order, amended->pay_by_day);
+	else if (names_day || (names_partner && !has_own))
+		debt_follow_partner(f);
+}
+
+void apply_amended(const struct folding *f, const struct held *fact)
+{
+	const struct order_amended *amended = amended_of(f, fact);
+	struct order *order = f->order;
+	struct str partner_id = order->partner_id;
+	bool names_partner = amend_texts(f, amended, fact);
+
+	if (f->rules->watches)
+		amend_due_date(f, amended, fact, names_partner);
 	if ((amended->splits.items || is_removed(amended, STR("splits"))) &&
 	    is_latest(f, STR("splits"), fact))
 		amend_splits(f, amended);
@@ -239,20 +262,37 @@ static void freeze_managers_anew(const struct folding *f, bool units)
 	}
 }
 
+/* docs/contract/balances.md "Customers": an order from before the company asked for them. */
+static struct verdict tell_purchase(const struct folding *f, const struct held *fact)
+{
+	const struct ledger *before;
+
+	if (!f->rules->watches || !reference_counts_customers(f->ref))
+		return SKIP("customers are not counted");
+	if (!customers_miss(f->order))
+		return SKIP("no purchase, or told before");
+	before = ledger_open(f, REACH_ALL);
+	customers_settle(f);
+	ledger_send_change(f, before, fact);
+	return APPLY;
+}
+
 struct verdict on_recalculated(const struct event *event, struct view *view,
                                const struct reference *ref, struct effects *out)
 {
 	const struct tallyworks_order_recalculated *asked = event->data;
-	struct folding f = {
-		order_rules(ref), view_at(view, 0), event->at.topic, view, ref, out, NULL
-	};
+	struct folding f = folding_of(event, view, ref, out);
 	struct held fact = held_of(event);
 	struct order_split frozen[LIMIT_SPLITS];
 	const struct ledger *before;
-	uint32_t count = f.order->splits.count;
+	uint32_t count;
 
+	f.order = view_at(view, 0);
+	count = f.order->splits.count;
 	if (!f.order->has_created_ms || !f.rules->steps[STEP_AMENDMENT].ready)
 		return SKIP("no such order");
+	if (asked->customers)
+		return tell_purchase(&f, &fact);
 	if (asked->pin != ref->pin)
 		return SKIP("other reference data in force");
 	if (!freeze_anew(&f, asked->units, frozen))

@@ -23,7 +23,7 @@ static struct change change_at(const struct folding *f, int64_t at_ms, enum mone
 {
 	return (struct change){
 		.time_ms = at_ms,
-		.day = zone_day(reference_zone(f->ref, at_ms), at_ms),
+		.day = record_day(f, at_ms),
 		.money = money,
 		.ranked = reference_boards(f->ref).measures != 0,
 	};
@@ -99,29 +99,17 @@ static void send_figures(const struct folding *f, const struct side *side, int64
 	send(f, side, &change, sign * entry->amount_minor, moved_minor);
 }
 
-static bool same_seats(const struct order_split *a, const struct order_split *b)
-{
-	return str_eq(a->payee_id, b->payee_id) && str_eq(a->team_id, b->team_id) &&
-	       str_eq(a->city_id, b->city_id) && str_eq(a->region_id, b->region_id);
-}
-
-static bool same_scopes(const struct order *a, const struct order *b)
-{
-	return str_eq(a->channel_id, b->channel_id) && str_eq(a->partner_id, b->partner_id) &&
-	       str_eq(a->project_id, b->project_id) && str_eq(a->campaign_id, b->campaign_id);
-}
-
 /* Do the figures of both sides reach the same scopes with the same amounts? */
 static bool same_figures(const struct side *old, const struct side *now)
 {
 	if (!old->entry || !now->entry || old->entry->time_ms != now->entry->time_ms ||
 	    old->entry->amount_minor != now->entry->amount_minor ||
-	    !(now->party->role.ptr || same_scopes(old->order, now->order)) ||
+	    !(now->party->role.ptr || record_same_scopes(old->order, now->order)) ||
 	    old->party->count != now->party->count)
 		return false;
 	for (uint32_t i = 0; i < old->party->count; i++)
 		if (moved(old, i) != moved(now, i) ||
-		    !same_seats(&old->party->payees[i], &now->party->payees[i]))
+		    !record_same_seats(&old->party->payees[i], &now->party->payees[i]))
 			return false;
 	return true;
 }
@@ -136,26 +124,6 @@ void figures_change(const struct folding *f, const struct side *old, const struc
 
 /* ---- products ---------------------------------------------------------------- */
 
-static int64_t cost_of(const struct order_line *line)
-{
-	return line->has_amount_minor ? line->amount_minor
-	                              : line->quantity * line->unit_price_minor;
-}
-
-static bool same_lines(const struct order *a, const struct order *b)
-{
-	if (a->lines.count != b->lines.count)
-		return false;
-	for (uint32_t i = 0; i < a->lines.count; i++) {
-		const struct order_line *x = &a->lines.items[i], *y = &b->lines.items[i];
-
-		if (!str_eq(x->product_id, y->product_id) || x->quantity != y->quantity ||
-		    cost_of(x) != cost_of(y))
-			return false;
-	}
-	return true;
-}
-
 /* sign -1: takes them back. */
 static void send_products(const struct folding *f, const struct order *order, int64_t sign)
 {
@@ -166,14 +134,14 @@ static void send_products(const struct folding *f, const struct order *order, in
 		const struct order_line *line = &order->lines.items[i];
 
 		measure_product(&change, line->product_id, sign * line->quantity,
-		                sign * cost_of(line), &sink);
+		                sign * record_line_cost(line), &sink);
 	}
 }
 
 void figures_change_products(const struct folding *f, const struct order *before,
                              const struct order *after)
 {
-	if (same_lines(before, after))
+	if (record_same_lines(&before->lines, &after->lines))
 		return;
 	send_products(f, before, -1);
 	send_products(f, after, 1);

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/orders/ledger.h"
 
+#include "services/orders/balances.h"
+#include "services/orders/breach.h"
+#include "services/orders/customers.h"
+#include "services/orders/debt.h"
 #include "services/orders/figures.h"
 #include "services/orders/rules.h"
 
@@ -149,11 +153,6 @@ static bool earns_the_same(const struct credit *a, const struct credit *b)
 #undef SAME_NUMBER
 }
 
-static int32_t day_at(const struct folding *f, int64_t at_ms)
-{
-	return zone_day(reference_zone(f->ref, at_ms), at_ms);
-}
-
 static int64_t sum_of(const struct account *account, const int64_t *shares)
 {
 	int64_t sum = 0;
@@ -232,19 +231,19 @@ static bool fill_credit(const struct difference *d, const struct side *side,
 	fill_terms(credit, side->order, account->who);
 	credit->refund = entry->refund;
 	credit->time_ms = entry->time_ms;
-	credit->day = day_at(f, entry->time_ms);
+	credit->day = record_day(f, entry->time_ms);
 	credit->payment_id = entry->payment_id;
 	credit->refund_id = entry->refund_id;
 	credit->product_id = product_of(f, side->order, account);
 	credit->earned_day =
-		entry->earned_ms == entry->time_ms ? credit->day : day_at(f, entry->earned_ms);
+		entry->earned_ms == entry->time_ms ? credit->day : record_day(f, entry->earned_ms);
 	credit->has_earned_day = !plain || credit->earned_day != credit->day;
 	credit->on = plain ? str_of(NULL, 0) : kinds[account->kind].on;
 	credit->role = side->party->role;
 	credit->has_indirect = credit->indirect = kinds[account->kind].indirect;
 	credit->has_corrected_day = !entry_is_of(entry, d->cause);
 	if (credit->has_corrected_day)
-		credit->corrected_day = day_at(f, d->cause->time_ms);
+		credit->corrected_day = record_day(f, d->cause->time_ms);
 	return true;
 }
 
@@ -378,6 +377,25 @@ static void change_party(struct difference *d, const struct party *party)
 	change_credits(d);
 }
 
+/* ---- what is watched --------------------------------------------------------- */
+
+/* Can an event in its turn change anything of it? Where not, the order is not copied. */
+static bool is_watched(const struct folding *f)
+{
+	return f->rules->watches &&
+	       (f->order->has_pay_by_day || f->order->internal.purchase ||
+	        reference_has_bounds(f->ref) || reference_counts_customers(f->ref));
+}
+
+static void change_watched(const struct folding *f, const struct order *before,
+                           const struct held *cause)
+{
+	balances_send_change(f, before, cause);
+	debt_send_change(f, before, cause);
+	breach_judge(f, before, cause);
+	customers_send_change(f, before, cause);
+}
+
 /* ---- before and after -------------------------------------------------------- */
 
 /* event: NULL before it is applied. */
@@ -407,10 +425,10 @@ struct ledger *ledger_open(const struct folding *f, enum reach reach)
 	struct order *order = f->order;
 
 	ledger->reach = reach;
-	if (reach == REACH_NOTHING)
-		return ledger;
-	ledger->order = memcpy(arena_alloc(arena, sizeof(*order)), order, sizeof(*order));
-	fill(f, ledger, NULL);
+	if (reach != REACH_NOTHING || is_watched(f))
+		ledger->order = memcpy(arena_alloc(arena, sizeof(*order)), order, sizeof(*order));
+	if (reach != REACH_NOTHING)
+		fill(f, ledger, NULL);
 	return ledger;
 }
 
@@ -429,4 +447,6 @@ void ledger_send_change(const struct folding *f, const struct ledger *before,
 			change_party(&d, &before->books[i].party);
 	if (before->reach == REACH_ALL)
 		figures_change_products(f, before->order, after.order);
+	if (before->order && f->rules->watches)
+		change_watched(f, before->order, cause);
 }

@@ -9,6 +9,9 @@
  *
  * An event that comes in its turn changes no earlier entry: its difference has no old side.
  *
+ * What is only watched follows from the same two records: stock and accounts (balances.h), what is
+ * overdue (debt.h), prices and contracts (breach.h), purchases and claims (customers.h).
+ *
  * Source of the rules: docs/contract/corrections.md, docs/contract/plans.md "Plans",
  * docs/CONTRACT.md "Crediting" and "Duties". Nothing here fails; it all lives as long as the batch.
  */

@@ -13,11 +13,15 @@
 #include "common/base/limits.h"
 #include "events.h"
 #include "services/fold.h"
+#include "services/orders/balances.h"
 #include "services/orders/crediting.h"
+#include "services/orders/customers.h"
+#include "services/orders/debt.h"
 #include "services/orders/figures.h"
 #include "services/orders/ledger.h"
 #include "services/orders/progress.h"
 #include "services/orders/rules.h"
+#include "services/orders/signal.h"
 #include "services/workers.h"
 
 /* ---- what the worker is ---------------------------------------------------- */
@@ -61,12 +65,20 @@ static const struct entity order_entity = {
 	.archive_prefix = STR_INIT("archived:"),
 };
 
+static const struct output *const outputs[] = {
+	&orders_credits,  &orders_measures,  &orders_progress, &orders_signals,
+	&orders_balances, &orders_purchases, &orders_sales,    NULL,
+};
+
 static const struct redis_key keys[] = {
 	{ "archived:<order_id>", "string",
 	  "In the place of `order:<order_id>` after `tallyctl archive`: the offset of the record "
 	  "in "
 	  "the order's partition of `orders` that has the document.",
 	  STR_INIT("archived:"), owner_is_id },
+	{ "owed:orders", "sorted set",
+	  "orders that have a due date and still owe something, by that date in days since 1970",
+	  STR_INIT("owed:"), NULL },
 	{ 0 },
 };
 
@@ -79,8 +91,7 @@ const struct worker orders_worker = {
 	.inputs = inputs,
 	.controls = controls,
 	.entities = (const struct entity *const[]){ &order_entity, NULL },
-	.outputs = (const struct output *const[]){ &orders_credits, &orders_measures,
-	                                           &orders_progress, &orders_signals, NULL },
+	.outputs = outputs,
 	.keys = keys,
 	.on_timer = on_timer,
 	.check = check_alone,
@@ -134,6 +145,15 @@ static void open_record(const struct folding *f, const struct event *event)
 	f->order->shard = view_keep(f->view, 0, arena_join(effects_arena(f->out), parts, 3));
 }
 
+/* What follows in the record itself from any change of it, and from the time. */
+static void settle(const struct folding *f)
+{
+	if (!f->rules->watches)
+		return;
+	debt_settle(f);
+	customers_settle(f);
+}
+
 /* The event changes the order's record, and what the order credits by it follows. */
 static void apply_step(const struct folding *f, enum step step, const struct held *fact)
 {
@@ -142,6 +162,7 @@ static void apply_step(const struct folding *f, enum step step, const struct hel
 		ledger_open(f, rules->reach ? rules->reach(f, fact) : REACH_NOTHING);
 
 	rules->apply(f, fact);
+	settle(f);
 	ledger_send_change(f, before, fact);
 	settle_overpaid(f, fact);
 }
@@ -273,7 +294,7 @@ static struct verdict on_step(const struct event *event, struct view *view,
 {
 	enum step step = step_of(event->type);
 	struct held fact = fact_of(event, step);
-	struct folding f = { order_rules(ref), NULL, event->at.topic, view, ref, out, event->data };
+	struct folding f = folding_of(event, view, ref, out);
 	const struct step_rules *rules = &f.rules->steps[step];
 	struct verdict verdict = check_envelope(event);
 	bool ready;
@@ -283,6 +304,7 @@ static struct verdict on_step(const struct event *event, struct view *view,
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
 	f.order = view_at(view, 0);
+	f.data = event->data;
 	if (!can_be_stored(&f, &fact))
 		return REJECT(REASON_ORDER_MISSING, "/data/order_id");
 	verdict = ids_check(&f.order->internal.ids, event->identity, event->content);
@@ -372,8 +394,14 @@ static void keep_created(const struct folding *f, const struct order_created *cr
 	order->campaign_id = view_keep(f->view, 0, created->campaign_id);
 	order->lead_id = view_keep(f->view, 0, created->lead_id);
 	order->project_id = view_keep(f->view, 0, created->project_id);
+	order->buyer_region_id = view_keep(f->view, 0, created->buyer_region_id);
+	order->stock_location_id = view_keep(f->view, 0, created->stock_location_id);
 	order->has_created_ms = true;
 	order->created_ms = at_ms;
+	if (created->has_pay_by_day)
+		debt_set_pay_by(order, created->pay_by_day);
+	else if (f->rules->watches)
+		debt_follow_partner(f);
 }
 
 /* Who shares it, with their terms, and what was sold. */
@@ -381,8 +409,7 @@ static void keep_parts(const struct folding *f, const struct order_created *crea
                        const struct order_split *frozen)
 {
 	record_keep_splits(f, &f->order->splits, frozen, created->splits.count);
-	if (!f->rules->ignores_overlays)
-		overlays_keep(f, &created->overlays);
+	overlays_keep(f, &created->overlays);
 	partner_keep(f, str_of(NULL, 0));
 	crediting_freeze_managers(f, false);
 	lines_keep(f, &created->lines, created->amount_minor);
@@ -392,7 +419,7 @@ static struct verdict on_created(const struct event *event, struct view *view,
                                  const struct reference *ref, struct effects *out)
 {
 	const struct order_created *created = event->data;
-	struct folding f = { order_rules(ref), NULL, event->at.topic, view, ref, out, NULL };
+	struct folding f = folding_of(event, view, ref, out);
 	struct verdict verdict = f.rules->exact_lines
 	                                 ? lines_check_prices(&created->lines, effects_arena(out))
 	                                 : APPLY;
@@ -410,7 +437,7 @@ static struct verdict on_created(const struct event *event, struct view *view,
 		verdict = check_created(&f, created, event->time_ms);
 	if (verdict.kind == VERDICT_APPLY)
 		verdict = crediting_freeze(f.order, &created->splits, event->time_ms, ref, frozen);
-	if (verdict.kind == VERDICT_APPLY && !f.rules->ignores_overlays)
+	if (verdict.kind == VERDICT_APPLY)
 		verdict = overlays_check(&f, &created->overlays);
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
@@ -424,6 +451,7 @@ static struct verdict on_created(const struct event *event, struct view *view,
 	before = ledger_open(&f, REACH_ALL);
 	keep_created(&f, created, event->time_ms);
 	keep_parts(&f, created, frozen);
+	settle(&f);
 	ledger_send_change(&f, before, &fact);
 	apply_waiting(&f);
 	return APPLY;
@@ -457,28 +485,53 @@ void apply_delivered(const struct folding *f, const struct held *fact)
 
 static int64_t due_ms(const void *record)
 {
-	const struct order *order = record;
+	const struct order_internal *internal = &((const struct order *)record)->internal;
 
-	return order->internal.has_due_ms ? order->internal.due_ms : 0;
+	if (internal->has_overdue_from_ms &&
+	    (!internal->has_due_ms || internal->overdue_from_ms < internal->due_ms))
+		return internal->overdue_from_ms;
+	return internal->has_due_ms ? internal->due_ms : 0;
 }
 
-/* CONTRACT "Orders in": what waited 30 days goes to the DLQ as order_missing. */
+/* CONTRACT "Orders in": what waited 30 days goes to the DLQ as order_missing. False: none did. */
+static bool give_up_waiting(const struct folding *f)
+{
+	struct held_list *held = &f->order->internal.held;
+	uint32_t index = held_first_given_up(held, f->now_ms);
+	bool any = index < held->count;
+
+	for (; index < held->count; index = held_first_given_up(held, f->now_ms)) {
+		struct held fact = waiting_take(f->order, index);
+
+		waiting_refuse(f, &fact, REASON_ORDER_MISSING, path_of_missing(f->order));
+	}
+	return any;
+}
+
+/* False: its last day to pay has not ended just now. */
+static bool become_overdue(const struct folding *f, const struct held *timer)
+{
+	const struct order_internal *internal = &f->order->internal;
+	const struct ledger *before;
+
+	if (!internal->has_overdue_from_ms || internal->overdue_from_ms > f->now_ms)
+		return false;
+	before = ledger_open(f, REACH_ALL);
+	debt_settle(f);
+	ledger_send_change(f, before, timer);
+	return true;
+}
+
 static struct verdict on_timer(const struct event *event, struct view *view,
                                const struct reference *ref, struct effects *out)
 {
 	const struct tallyworks_timer_due *due = event->data;
-	struct folding f = {
-		order_rules(ref), view_at(view, 0), event->at.topic, view, ref, out, NULL
-	};
-	uint32_t index = held_first_given_up(&f.order->internal.held, due->due_ms);
+	struct folding f = folding_of(event, view, ref, out);
+	struct held timer = held_of(event);
+	bool gave_up;
 
-	if (index == f.order->internal.held.count)
-		return SKIP("nothing is due");
-	while (index < f.order->internal.held.count) {
-		struct held fact = waiting_take(f.order, index);
-
-		waiting_refuse(&f, &fact, REASON_ORDER_MISSING, path_of_missing(f.order));
-		index = held_first_given_up(&f.order->internal.held, due->due_ms);
-	}
-	return APPLY;
+	f.order = view_at(view, 0);
+	f.now_ms = due->due_ms;
+	gave_up = give_up_waiting(&f);
+	return become_overdue(&f, &timer) || gave_up ? APPLY : SKIP("nothing is due");
 }

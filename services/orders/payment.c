@@ -6,19 +6,10 @@
  * "Events" and "Payments above the amount".
  */
 #include "common/base/limits.h"
-#include "common/domain/alert_key.h"
 #include "services/fold.h"
 #include "services/orders/progress.h"
+#include "services/orders/signal.h"
 #include "services/orders/steps.h"
-
-const struct output orders_signals = {
-	.topic = "signals",
-	.key = "alert_key",
-	.type = "signal",
-	.form = OUTPUT_BLOCK,
-	.data = &signal_type,
-	.since = ORDERS_CORRECTIONS,
-};
 
 /* ---- what the order knows ------------------------------------------------------- */
 
@@ -59,11 +50,9 @@ static void signal_overpaid(const struct folding *f, const struct held *fact)
 		.time_ms = fact->broker_time_ms,
 		.has_value = order->has_overpaid_minor,
 		.value = order->overpaid_minor,
-		.cause = record_place(f, fact),
 	};
 
-	signal.alert_key = alert_key(effects_arena(f->out), signal.name, &signal.labels);
-	effects_entry(f->out, &orders_signals, signal.alert_key, &signal);
+	signal_raise(f, fact, signal);
 }
 
 void settle_overpaid(const struct folding *f, const struct held *fact)

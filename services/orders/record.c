@@ -26,6 +26,11 @@ enum step step_of(struct str type)
 	return step;
 }
 
+int32_t record_day(const struct folding *f, int64_t at_ms)
+{
+	return zone_day(reference_zone(f->ref, at_ms), at_ms);
+}
+
 struct order_payment *record_payment(const struct order *order, struct str payment_id)
 {
 	for (uint32_t i = 0; i < order->payments.count; i++)
@@ -95,6 +100,40 @@ const struct order_split *record_split(const struct order_split_list *list, stru
 		if (str_eq(list->items[i].payee_id, payee_id))
 			return &list->items[i];
 	return NULL;
+}
+
+bool record_same_seats(const struct order_split *a, const struct order_split *b)
+{
+	return str_eq(a->payee_id, b->payee_id) && str_eq(a->team_id, b->team_id) &&
+	       str_eq(a->city_id, b->city_id) && str_eq(a->region_id, b->region_id);
+}
+
+bool record_same_scopes(const struct order *a, const struct order *b)
+{
+	return str_eq(a->channel_id, b->channel_id) && str_eq(a->partner_id, b->partner_id) &&
+	       str_eq(a->project_id, b->project_id) && str_eq(a->campaign_id, b->campaign_id);
+}
+
+/* ---- lines ------------------------------------------------------------------- */
+
+int64_t record_line_cost(const struct order_line *line)
+{
+	return line->has_amount_minor ? line->amount_minor
+	                              : line->quantity * line->unit_price_minor;
+}
+
+bool record_same_lines(const struct order_line_list *a, const struct order_line_list *b)
+{
+	if (a->count != b->count)
+		return false;
+	for (uint32_t i = 0; i < a->count; i++) {
+		const struct order_line *x = &a->items[i], *y = &b->items[i];
+
+		if (!str_eq(x->product_id, y->product_id) || x->quantity != y->quantity ||
+		    record_line_cost(x) != record_line_cost(y))
+			return false;
+	}
+	return true;
 }
 
 /* ---- events ------------------------------------------------------------------ */

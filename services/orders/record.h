@@ -12,10 +12,12 @@
 #include "common/runtime/worker.h"
 #include "events.h"
 
-/* The logic versions from which orders can be corrected, and people beside the sellers and partners
- * be credited; an older one folds as it did (rules.h). */
+/* The logic versions from which orders can be corrected, people beside the sellers and partners be
+ * credited, and stock, debts, prices and customers be watched; an older one folds as it did
+ * (rules.h). */
 #define ORDERS_CORRECTIONS 3
 #define ORDERS_OVERLAYS 4
+#define ORDERS_WATCHED 4
 
 /* What can happen to a created order, in the order in which events of one instant are applied:
  * money in before money out. */
@@ -44,7 +46,11 @@ struct folding {
 	const struct reference *ref;
 	struct effects *out;
 	const void *data; /* the event's, where it is applied at once; NULL: it was stored */
+	int64_t now_ms;   /* when the record that is folded arrived, or the due instant */
 };
+
+/* The business day of an instant. */
+int32_t record_day(const struct folding *, int64_t at_ms);
 
 struct order_payment *record_payment(const struct order *, struct str payment_id);
 /* Behind all money that the order has? What stands at the very instant of other money is not. */
@@ -67,6 +73,14 @@ int64_t record_first_ms(struct order *, enum step);
 void record_keep_splits(const struct folding *, struct order_split_list *to,
                         const struct order_split *frozen, uint32_t count);
 const struct order_split *record_split(const struct order_split_list *, struct str payee_id);
+/* The same payee in the same units? */
+bool record_same_seats(const struct order_split *, const struct order_split *);
+/* Channel, partner, project and campaign. */
+bool record_same_scopes(const struct order *, const struct order *);
+
+/* What the line costs in all. */
+int64_t record_line_cost(const struct order_line *);
+bool record_same_lines(const struct order_line_list *, const struct order_line_list *);
 
 /* Where the event stands in the log: "orders/3/1234". */
 struct str record_place(const struct folding *, const struct held *fact);

@@ -55,7 +55,7 @@ static const struct step_rules steps[] = {
 	[STEP_VOID] = { when_void_known, check_void, apply_void, reach_all, MORE },
 };
 
-static const struct rules today = { .steps = steps };
+static const struct rules today = { .steps = steps, .watches = true };
 
 static const struct rules third = { .steps = steps, .ignores_overlays = true };
 
@@ -145,11 +145,22 @@ static const struct rules first = { .steps = first_steps,
 
 /* ---- by version ------------------------------------------------------------------------ */
 
-const struct rules *order_rules(const struct reference *ref)
+static const struct rules *order_rules(const struct reference *ref)
 {
 	static const struct rules *const earlier[] = { &first, &second, &third };
 	const uint32_t count = sizeof(earlier) / sizeof(earlier[0]);
 
 	must(ref->logic_version >= 1);
 	return ref->logic_version <= count ? earlier[ref->logic_version - 1] : &today;
+}
+
+struct folding folding_of(const struct event *event, struct view *view, const struct reference *ref,
+                          struct effects *out)
+{
+	return (struct folding){ .rules = order_rules(ref),
+		                 .topic = event->at.topic,
+		                 .view = view,
+		                 .ref = ref,
+		                 .out = out,
+		                 .now_ms = event->broker_ms };
 }

@@ -29,11 +29,13 @@ struct rules {
 	const struct step_rules *steps;
 	bool exact_lines; /* no line costs less than 0, and they add up to the minor unit */
 	bool keeps_created_id;
-	bool ignores_overlays;
+	bool ignores_overlays;             /* and keeps no room for them */
+	bool watches;                      /* stock, debts, prices, contracts and customers */
 	void (*say_less)(struct credit *); /* what an entry did not say yet; NULL: all is said */
 };
 
-/* Of the shard's logic version. */
-const struct rules *order_rules(const struct reference *);
+/* With the rules of the shard's logic version; as yet without order and data. */
+struct folding folding_of(const struct event *, struct view *, const struct reference *,
+                          struct effects *);
 
 #endif

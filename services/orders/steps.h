@@ -29,7 +29,6 @@ step_check check_milestone;
 step_apply apply_milestone, keep_milestone, add_milestone;
 
 /* payment.c: payments, refunds, and those that never were the order's. */
-extern const struct output orders_signals;
 bool when_payment_known(const struct folding *, const struct held *fact);
 bool when_void_known(const struct folding *, const struct held *fact);
 step_check check_payment, check_refund, check_void;
@@ -44,7 +43,7 @@ step_check check_cancelled, check_reopened;
 step_apply apply_cancelled, apply_reopened;
 
 /* amendment.c: order.amended, and terms that are frozen anew. */
-/* The event's data, without what the logic version does not know. */
+/* The event's data, also where it was stored. */
 const struct order_amended *amended_of(const struct folding *, const struct held *fact);
 /* As far as neither the order nor reference data is needed. */
 struct verdict check_amended_alone(const struct order_amended *);

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "services/orders/debt.h"
+
+#include "services/orders/signal.h"
+
+#define LAST_DAY 2932896 /* 9999-12-31: the calendar knows no day after it */
+
+int64_t debt_minor(const struct order *order)
+{
+	if (order->has_cancelled_ms || order->collected_minor > order->amount_minor)
+		return 0;
+	return order->amount_minor - order->collected_minor;
+}
+
+/* ---- the due date ------------------------------------------------------------ */
+
+void debt_set_pay_by(struct order *order, int32_t day)
+{
+	order->has_pay_by_day = true;
+	order->pay_by_day = day;
+	order->internal.has_on_credit = order->internal.on_credit = false;
+}
+
+void debt_follow_partner(const struct folding *f)
+{
+	struct order *order = f->order;
+	const struct partner_defined *partner =
+		order->partner_id.ptr
+			? reference_partner(f->ref, order->partner_id, order->created_ms)
+			: NULL;
+	bool on_credit = partner && partner->has_credit_days;
+
+	order->has_pay_by_day = order->internal.has_on_credit = on_credit;
+	order->internal.on_credit = on_credit;
+	order->pay_by_day =
+		on_credit ? record_day(f, order->created_ms) + (int32_t)partner->credit_days : 0;
+}
+
+static bool is_owed(const struct order *order)
+{
+	return order->has_pay_by_day && debt_minor(order) > 0;
+}
+
+void debt_settle(const struct folding *f)
+{
+	struct order *order = f->order;
+	bool due = is_owed(order) && order->pay_by_day < LAST_DAY;
+	int64_t from_ms =
+		due ? zone_day_start(reference_zone(f->ref, f->now_ms), order->pay_by_day + 1) : 0;
+	bool overdue = due && from_ms <= f->now_ms;
+
+	order->has_overdue_minor = overdue;
+	order->overdue_minor = overdue ? debt_minor(order) : 0;
+	order->internal.has_overdue_from_ms = due && !overdue;
+	order->internal.overdue_from_ms = overdue ? 0 : from_ms;
+}
+
+/* ---- what others learn ------------------------------------------------------- */
+
+/* Whose order it is; absent: the house's. */
+static struct str owner_of(const struct order *order)
+{
+	return order->splits.count ? order->splits.items[0].payee_id : str_of(NULL, 0);
+}
+
+static void signal_overdue(const struct folding *f, const struct held *cause)
+{
+	const struct order *order = f->order;
+	struct signal_label label = { STR("order_id"), order->order_id };
+	struct signal signal = {
+		.name = STR("order_overdue"),
+		.labels = { .items = &label, .count = 1 },
+		.level = order->has_overdue_minor ? STR("warning") : STR("none"),
+		.time_ms = f->now_ms,
+		.has_value = order->has_overdue_minor,
+		.value = order->overdue_minor,
+		.payee_id = owner_of(order),
+		.reason = order->order_id,
+	};
+
+	signal_raise(f, cause, signal);
+}
+
+/* 0 is no member, so the days up to 1970-01-02 are one. */
+static int64_t score_of(const struct order *order)
+{
+	if (!is_owed(order))
+		return 0;
+	return order->pay_by_day > 0 ? order->pay_by_day : 1;
+}
+
+void debt_send_change(const struct folding *f, const struct order *before, const struct held *cause)
+{
+	const struct order *order = f->order;
+
+	if (score_of(order) != score_of(before))
+		effects_set_score(f->out, STR("owed:orders"), order->order_id, score_of(order));
+	if (order->overdue_minor != before->overdue_minor ||
+	    (order->has_overdue_minor && !str_eq(owner_of(order), owner_of(before))))
+		signal_overdue(f, cause);
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "services/orders/signal.h"
+
+#include "common/domain/alert_key.h"
+
+const struct output orders_signals = {
+	.topic = "signals",
+	.key = "alert_key",
+	.type = "signal",
+	.form = OUTPUT_BLOCK,
+	.data = &signal_type,
+	.since = ORDERS_CORRECTIONS,
+};
+
+void signal_raise(const struct folding *f, const struct held *cause, struct signal signal)
+{
+	signal.alert_key = alert_key(effects_arena(f->out), signal.name, &signal.labels);
+	signal.cause = record_place(f, cause);
+	effects_entry(f->out, &orders_signals, signal.alert_key, &signal);
+}
