@@ -150,3 +150,25 @@ void answer_put(const struct answer *a, struct invocation *to)
 	else
 		put_text(a, to);
 }
+
+/* ---- --customers ------------------------------------------------------------------------ */
+
+void answer_put_purchases(const struct answer *a, struct invocation *to)
+{
+	struct json j = json_to(to->out);
+
+	if (to->json) {
+		json_open(&j, '{');
+		json_put_i64(&j, "orders", a->orders);
+		json_put_i64(&j, "uncounted", a->uncounted);
+		json_put_bool(&j, "recalculated", a->sent);
+		json_end(&j);
+		return;
+	}
+	buf_printf(to->out,
+	           "%" PRId64 " orders looked at, %" PRId64 " are purchases that are not counted\n",
+	           a->orders, a->uncounted);
+	if (a->uncounted)
+		buf_put(to->out, a->sent ? STR("\nthey are counted now; no pay changes\n")
+		                         : STR("\nnothing was changed; --yes counts them\n"));
+}

@@ -10,6 +10,7 @@
 
 struct answer {
 	int64_t orders, other_terms, unrated;
+	int64_t uncounted;        /* purchases that tally-leads does not know */
 	struct buf unrated_words; /* the caller's, as are the amounts */
 	const struct amounts *amounts;
 	struct str currency;
@@ -19,5 +20,7 @@ struct answer {
 /* An order of somebody who cannot be rated; the first ones are named. */
 void answer_add_unrated(struct answer *, const struct looked *);
 void answer_put(const struct answer *, struct invocation *);
+/* That of --customers. */
+void answer_put_purchases(const struct answer *, struct invocation *);
 
 #endif

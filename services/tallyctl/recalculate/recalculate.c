@@ -7,6 +7,9 @@
  * With --yes a control record goes to each order with other terms, under its key; tally-orders
  * then posts the differences (docs/contract/corrections.md). A record counts only under the
  * reference data that it names, so it never does what was not looked at.
+ *
+ * With --customers the records go to the purchases that tally-leads does not count yet, and no
+ * terms are read anew (docs/contract/balances.md, "Customers").
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,7 +17,9 @@
 
 #include "common/base/hash.h"
 #include "common/base/timestamp.h"
+#include "services/leads/versions.h"
 #include "services/orders/crediting.h"
+#include "services/orders/customers.h"
 #include "services/tallyctl/letter.h"
 #include "services/tallyctl/logic.h"
 #include "services/tallyctl/outputs.h"
@@ -37,13 +42,14 @@ struct recalculation {
 	struct reference_store *store;
 	struct reference reference;
 	struct terms_wish wish;
+	bool customers;
 	int64_t rate;
 	struct preview *preview;
 	struct table seen; /* hashes of the names that came: a scan can give one twice */
 	struct arena block;
 	struct redis_ask asks[PREVIEW_ORDERS]; /* orders on their way, in block */
 	unsigned ask_count;
-	struct str *found; /* ids of those with other terms */
+	struct str *found; /* ids of those with other terms, or of purchases to tell */
 	size_t found_count, found_room;
 	struct answer answer;
 	int64_t said_ms; /* when progress was last said */
@@ -107,25 +113,43 @@ static struct rc check_whole(struct recalculation *r, const struct fleet *fleet)
 	return OK;
 }
 
+static struct rc check_flags(struct recalculation *r)
+{
+	static const char *const of_pay[] = { "--payee", "--plan", "--units" };
+
+	TRY(invocation_no_words(r->invocation));
+	r->customers = invocation_has(r->invocation, "--customers");
+	for (size_t i = 0; r->customers && i < sizeof(of_pay) / sizeof(of_pay[0]); i++)
+		if (invocation_has(r->invocation, of_pay[i]))
+			return rc_fail(RC_USAGE,
+			               "%s is about pay, which --customers leaves as it is",
+			               of_pay[i]);
+	if (!r->customers && !invocation_has(r->invocation, "--since"))
+		return rc_fail(RC_USAGE, "missing option: --since TIME, when the first of the "
+		                         "orders was placed");
+	return invocation_int(r->invocation, "--rate", 1, RATE_MOST, RATE, &r->rate);
+}
+
 static struct rc open_all(struct recalculation *r)
 {
 	struct fleet commissions;
 
-	TRY(invocation_no_words(r->invocation));
-	if (!invocation_has(r->invocation, "--since"))
-		return rc_fail(RC_USAGE, "missing option: --since TIME, when the first of the "
-		                         "orders was placed");
-	TRY(invocation_int(r->invocation, "--rate", 1, RATE_MOST, RATE, &r->rate));
+	TRY(check_flags(r));
 	TRY(session_open(&r->session, r->invocation));
 	TRY(session_fleet(&r->session, worker_find(STR("orders")), &r->fleet));
 	TRY(check_whole(r, &r->fleet));
-	TRY(session_fleet(&r->session, worker_find(STR("commissions")), &commissions));
-	TRY(check_whole(r, &commissions));
+	if (!r->customers) {
+		TRY(session_fleet(&r->session, worker_find(STR("commissions")), &commissions));
+		TRY(check_whole(r, &commissions));
+	}
 	TRY(reference_read(&r->session, r->store));
 	r->reference = (struct reference){ r->store, reference_store_newest_end(r->store),
 		                           r->fleet.worker->logic_version };
 	if (r->reference.pin < 0)
 		return rc_fail(RC_NOT_FOUND, "no reference data is published");
+	if (r->customers && !reference_counts_customers(&r->reference))
+		return rc_fail(RC_REFUSED, "customers are not counted: first publish the company "
+		                           "with \"customers\": true");
 	return read_wish(r);
 }
 
@@ -148,6 +172,18 @@ static void take_looked(struct recalculation *r, const struct looked *looked)
 		answer_add_unrated(&r->answer, looked);
 }
 
+static void take_purchase(struct recalculation *r, struct looked *looked)
+{
+	struct order *order = &looked->order;
+
+	if (!data_decode(&order_type, looked->text, order, &r->block) || !order->has_created_ms ||
+	    order->created_ms < r->wish.since_ms || order->created_ms >= r->wish.until_ms)
+		return;
+	r->answer.orders++;
+	if (customers_miss(order))
+		add_found(r, looked->order_id);
+}
+
 static void say_progress(struct recalculation *r)
 {
 	int64_t now_ms = progress_now_ms();
@@ -157,8 +193,8 @@ static void say_progress(struct recalculation *r)
 	if (now_ms - r->said_ms < PROGRESS_MS)
 		return;
 	r->said_ms = now_ms;
-	fprintf(stderr, "recalculate: %" PRId64 " orders looked at, %zu with other terms\n",
-	        r->answer.orders, r->found_count);
+	fprintf(stderr, "recalculate: %" PRId64 " orders looked at, %zu %s\n", r->answer.orders,
+	        r->found_count, r->customers ? "not counted" : "with other terms");
 }
 
 static struct rc look_at_block(struct recalculation *r)
@@ -175,9 +211,13 @@ static struct rc look_at_block(struct recalculation *r)
 				.order_id = str_from(r->asks[i].name, strlen("order:")),
 				.text = values[i].items[0],
 			};
-	TRY(preview_look(r->preview, looked, count, &r->block));
+	if (!r->customers)
+		TRY(preview_look(r->preview, looked, count, &r->block));
 	for (unsigned i = 0; i < count; i++)
-		take_looked(r, &looked[i]);
+		if (r->customers)
+			take_purchase(r, &looked[i]);
+		else
+			take_looked(r, &looked[i]);
 	r->ask_count = 0;
 	arena_clear(&r->block);
 	say_progress(r);
@@ -206,27 +246,26 @@ static struct rc take_name(void *self, struct str name)
 static struct rc look_at_orders(struct recalculation *r)
 {
 	setpriority(PRIO_PROCESS, 0, NICE); /* workers on this machine go first */
-	r->preview = preview_new(&r->session, r->store, &r->wish);
 	TRY(redis_admin_scan_names(r->session.redis, STR("order:"), take_name, r));
-	TRY(look_at_block(r));
-	r->answer.amounts = preview_end(r->preview);
-	return OK;
+	return look_at_block(r);
 }
 
 /* ---- the records ---------------------------------------------------------------------------- */
 
-static struct rc check_logic(struct recalculation *r)
+/* what: "orders can be recalculated" */
+static struct rc check_logic(struct recalculation *r, const struct fleet *fleet, int version,
+                             const char *what)
 {
+	const char *name = fleet->worker->name;
 	struct logic_versions now;
 
-	TRY(logic_versions_read(&r->session, &r->fleet, &now));
-	if (now.least >= ORDERS_CORRECTIONS)
+	TRY(logic_versions_read(&r->session, fleet, &now));
+	if (now.least >= version)
 		return OK;
 	return rc_fail(RC_REFUSED,
-	               "orders is at logic version %" PRId64
-	               ", and orders can be recalculated from "
-	               "%d on: first run tallyctl logic advance --worker orders --to %d",
-	               now.least, ORDERS_CORRECTIONS, ORDERS_CORRECTIONS);
+	               "%s is at logic version %" PRId64 ", and %s from %d on: first run tallyctl "
+	               "logic advance --worker %s --to %d",
+	               name, now.least, what, version, name, version);
 }
 
 static struct rc send_one(struct recalculation *r, struct str order_id, const char *id)
@@ -236,6 +275,8 @@ static struct rc send_one(struct recalculation *r, struct str order_id, const ch
 		.pin = r->reference.pin,
 		.has_units = r->wish.units,
 		.units = r->wish.units,
+		.has_customers = r->customers,
+		.customers = r->customers,
 	};
 	struct arena memory;
 	struct rc rc;
@@ -290,23 +331,44 @@ static struct rc check_pin(struct recalculation *r)
 
 /* ---- the command ---------------------------------------------------------------------------- */
 
+static struct rc send_found(struct recalculation *r)
+{
+	TRY(session_begin(&r->session, "recalculate", false, TRANSACTION_MS));
+	return rc_within(send_all(r), "not all were sent; run it again");
+}
+
+static struct rc tell_purchases(struct recalculation *r)
+{
+	struct fleet leads;
+
+	TRY(session_fleet(&r->session, worker_find(STR("leads")), &leads));
+	TRY(check_logic(r, &leads, LEADS_PURCHASES, "customers are counted"));
+	TRY(check_logic(r, &r->fleet, ORDERS_WATCHED, "customers are counted"));
+	TRY(look_at_orders(r));
+	r->answer.uncounted = (int64_t)r->found_count;
+	r->answer.sent = invocation_has(r->invocation, "--yes") && r->found_count;
+	if (r->answer.sent)
+		TRY(send_found(r));
+	answer_put_purchases(&r->answer, r->invocation);
+	return OK;
+}
+
 static struct rc recalculate(struct recalculation *r)
 {
-	const struct company_defined *company;
+	const struct company_defined *company = reference_company(&r->reference, INT64_MAX - 1);
 
-	TRY(open_all(r));
-	company = reference_company(&r->reference, INT64_MAX - 1);
 	r->answer.currency = company ? company->currency : STR("");
+	r->preview = preview_new(&r->session, r->store, &r->wish);
 	TRY(look_at_orders(r));
+	r->answer.amounts = preview_end(r->preview);
 	if (r->wish.plan_id.ptr && r->answer.orders == 0)
 		fprintf(stderr, "warning: no order of this time has the plan %.*s\n",
 		        STR_ARG(r->wish.plan_id));
 	r->answer.other_terms = (int64_t)r->found_count;
 	r->answer.sent = invocation_has(r->invocation, "--yes") && r->found_count;
 	if (r->answer.sent) {
-		TRY(check_logic(r));
-		TRY(session_begin(&r->session, "recalculate", false, TRANSACTION_MS));
-		TRY(rc_within(send_all(r), "not all were sent; run it again"));
+		TRY(check_logic(r, &r->fleet, ORDERS_CORRECTIONS, "orders can be recalculated"));
+		TRY(send_found(r));
 	}
 	answer_put(&r->answer, r->invocation);
 	return r->answer.sent ? check_pin(r) : OK;
@@ -318,6 +380,8 @@ const struct flag recalculate_flags[] = {
 	{ "--payee", "ID", "only orders that this person or their team sold" },
 	{ "--plan", "ID", "only orders paid by this plan" },
 	{ "--units", NULL, "also transfer past sales to the teams that people were published in" },
+	{ "--customers", NULL,
+	  "count earlier orders as purchases of their customers; no pay changes" },
 	{ "--rate", "N", "maximum orders per second (default: 500)" },
 	{ "--yes", NULL, "apply the changes; without it they are only shown" },
 	NO_FLAGS,
@@ -333,7 +397,9 @@ struct rc command_recalculate(struct invocation *invocation)
 	table_init(&r->seen);
 	arena_init(&r->block, 1 << 20);
 	buf_init(&r->answer.unrated_words, NULL);
-	rc = recalculate(r);
+	rc = open_all(r);
+	if (rc_ok(rc))
+		rc = r->customers ? tell_purchases(r) : recalculate(r);
 	preview_free(r->preview);
 	buf_release(&r->answer.unrated_words);
 	arena_release(&r->block);
