@@ -3,9 +3,9 @@
  * Do stock, accounts, due dates and customers come to the same end in whatever order the events of
  * orders arrive, once or twice, cut into whatever batches, through deaths of the workers?
  *
- * Orders are amended in all that is watched, paid, refunded, cancelled, reopened and delivered. What
- * tally-orders, tally-leads and tally-scoreboard make of it is compared with what the orders are in
- * the end, which is known from the plan and not from their events.
+ * Orders are amended in all that is watched, paid, refunded, cancelled, reopened and delivered.
+ * What tally-orders, tally-leads and tally-scoreboard make of it is compared with what the orders
+ * are in the end, which is known from the plan and not from their events.
  */
 #include <yyjson.h>
 
