@@ -592,7 +592,7 @@ operations:
     action: send
     channel:
       $ref: '#/channels/leads'
-    summary: tally-orders reports the progress of the lead behind an order.
+    summary: tally-orders reports the progress of the lead behind an order, sales and purchases.
   orders_sends_measures:
     action: send
     channel:
@@ -692,7 +692,7 @@ operations:
     action: send
     channel:
       $ref: '#/channels/signals'
-    summary: tally-orders signals overpaid orders.
+    summary: tally-orders signals overpaid and overdue orders, and breaches of floors and contracts.
   leads_sends_signals:
     action: send
     channel:
