@@ -14,6 +14,8 @@
 
 #define BOARD_LAST "127" /* more than a contest keeps, since a board does not know who was first */
 
+#define RUNNERS_UP 5 /* ranks behind the prizes that a running contest shows */
+
 struct standing {
 	const struct published_contest *contest;
 	struct period_name period;
@@ -170,7 +172,7 @@ static void put_leaders(struct view *v, const struct standing *s)
 	for (unsigned i = 0; i < s->count; i++) {
 		const struct ranked_entrant *one = &s->ranks[i];
 
-		if (one->rank > s->contest->prize_count)
+		if (one->rank > s->contest->prize_count + RUNNERS_UP)
 			return;
 		json_open(&v->json, '{');
 		put_rank(v, s->contest, one->id, one->rank, one->score, one->prize_minor);

@@ -32,6 +32,8 @@ COMPANY = [
     *ctl.PEOPLE[1:4], ctl.PEOPLE[5],
     {"kind": "contest", "contest_id": "best", "measure": "order_amount", "entrants": "payees",
      "period": "month", "threshold": 1000, "prizes": [500, 300, 100]},
+    {"kind": "contest", "contest_id": "first", "measure": "order_amount", "entrants": "payees",
+     "period": "month", "prizes": [900]},
     {"kind": "calendar", "calendar_id": "all", "weekdays": [1, 2, 3, 4, 5, 6, 7], "from": 0,
      "to": 1440},
     {"kind": "deadline", "deadline_id": "assign", "minutes": 60},
@@ -194,8 +196,8 @@ def must_rank(place: Place, dashboard: Dashboard) -> None:
     score = ctl.figures(place, "payee", "p-1", MONTH)["order_amount"]
     must([(one["rank"], one["id"], one["score"], one["prize"]) for one in contest["ranks"]] ==
          [(1, "p-2", 5000, 500), (2, "p-1", score, 300)] and not contest["decided"], f"{contest}")
-    must([one["contest_id"] for one in dashboard.json("contests", MONTH)["rows"]] == ["best"],
-         "another list")
+    must([one["contest_id"] for one in dashboard.json("contests", MONTH)["rows"]] ==
+         ["best", "first"], "another list")
     for payee, wanted in (("p-1", (2, 300, 1, 500, 5001 - score)),
                           ("p-2", (1, 500, None, None, None)),
                           ("p-3", (0, 0, 3, 100, 1000))):
@@ -203,6 +205,9 @@ def must_rank(place: Place, dashboard: Dashboard) -> None:
         found = tuple(row.get(name) for name in (
             "rank", "prize", "next_rank", "next_prize", "missing"))
         must(found == wanted, f"{payee}: {row}, should be {wanted}")
+    chased = until(lambda: (found := dashboard.json("contests", "first", MONTH)["ranks"]) and
+                   len(found) == 2 and found, "who is behind the only prize")
+    must([(one["id"], one["prize"]) for one in chased] == [("p-2", 900), ("p-1", 0)], f"{chased}")
     dashboard.problem(f"/api/v1/contests/none/{MONTH}", 404)
     board = dashboard.json("boards", "order_amount", "company", "all", MONTH)["rows"]
     must([(row["id"], row.get("name")) for row in board] == [("p-2", None), ("p-1", "Sato")],
