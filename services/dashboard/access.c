@@ -105,6 +105,7 @@ static bool allows(const struct view *v)
 		return r->kind.ptr && !is(r->kind, "payee")
 		               ? has_pay(pass) && access_sees(v, r->kind, r->id)
 		               : access_sees_pay(v, r->id);
+	case ACCESS_PARTNER: return access_sees(v, STR("partner"), r->id);
 	case ACCESS_COMPANY: return is_whole(pass);
 	case ACCESS_COMPANY_PAY: return is_whole(pass) && has_pay(pass);
 	}

@@ -232,6 +232,14 @@ static view_fn *const views[] = {
 	[VIEW_PLACES] = view_places,
 	[VIEW_CONTACTS] = view_contacts,
 	[VIEW_SUPPRESSED] = view_suppressed,
+	[VIEW_STOCK] = view_stock,
+	[VIEW_PRODUCT_STOCK] = view_product_stock,
+	[VIEW_PARTNERS] = view_partners,
+	[VIEW_PARTNER] = view_partner,
+	[VIEW_OVERDUE] = view_overdue,
+	[VIEW_SCORECARDS] = view_scorecards,
+	[VIEW_SCORECARD] = view_scorecard,
+	[VIEW_SCORES] = view_scores,
 };
 
 void api_redis_answered(struct api *api)
@@ -311,6 +319,7 @@ static bool run_view(struct api *api, const struct http_head *head, const struct
 		          .firing = &api->firing,
 		          .waiting = &api->waiting,
 		          .open = &api->open,
+		          .debts = &api->debts,
 		          .responder = api->responder,
 		          .timing = api->timing,
 		          .links = api->links,

@@ -16,6 +16,7 @@
 #include "common/adapters/web/web_server.h"
 #include "common/host/web_metrics.h"
 #include "services/dashboard/company.h"
+#include "services/dashboard/debts.h"
 #include "services/dashboard/firing.h"
 #include "services/dashboard/memo.h"
 #include "services/dashboard/open_leads.h"
@@ -34,6 +35,7 @@ struct api {
 	struct firing firing;
 	struct waiting waiting;
 	struct open_leads open;
+	struct debts debts;
 	struct responder *responder; /* NULL: alerts are acknowledged elsewhere */
 	struct arena arena;          /* of the request under way */
 	struct str token;            /* absent: none is asked for */

@@ -51,13 +51,6 @@ static bool take(const struct view *v, struct costed *one)
 
 /* ---- campaigns ---- */
 
-static yyjson_doc *document_of(const struct view *v, unsigned number)
-{
-	struct str text = v->answers[number].text;
-
-	return text.ptr ? yyjson_read(text.ptr, text.len, YYJSON_READ_NOFLAG) : NULL;
-}
-
 /* The name, and of a campaign its status. */
 static void put_head(struct view *v, const struct costed *one)
 {
@@ -68,7 +61,7 @@ static void put_head(struct view *v, const struct costed *one)
 		view_called(v, "name", v->route->kind, one->id);
 		return;
 	}
-	campaign = document_of(v, one->campaign);
+	campaign = document_read(v->answers[one->campaign].text);
 	status = document_text(yyjson_doc_get_root(campaign), "status", v->arena);
 	name = document_text(yyjson_doc_get_root(campaign), "name", v->arena);
 	if (name.ptr)
@@ -82,7 +75,7 @@ static void put_head(struct view *v, const struct costed *one)
 /* Redis has the targets of the periods under way. */
 static int64_t budget_under_way(const struct view *v, const struct costed *one)
 {
-	yyjson_doc *target = document_of(v, one->target);
+	yyjson_doc *target = document_read(v->answers[one->target].text);
 	yyjson_val *rows = yyjson_obj_get(yyjson_doc_get_root(target), "rows"), *row;
 	int64_t budget = 0;
 	size_t i, most;
@@ -131,6 +124,19 @@ static void put_costs(struct view *v, const struct costed *one)
 	}
 }
 
+/* Whom the money brought, and how they liked it. */
+static void put_customers(struct view *v, const struct costed *one)
+{
+	static const char *const names[] = { "new_customers", "repeat_orders", "answers", "marks" };
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		int64_t value = view_number(&v->answers[one->leads], names[i], 0);
+
+		if (value)
+			json_put_i64(&v->json, names[i], value);
+	}
+}
+
 struct rc view_cost(struct view *v)
 {
 	const struct route *r = v->route;
@@ -148,6 +154,7 @@ struct rc view_cost(struct view *v)
 	put_budget(v, &one);
 	json_put_str(&v->json, "period", r->period);
 	put_costs(v, &one);
+	put_customers(v, &one);
 	freshness_put(v, asof);
 	return OK;
 }
@@ -191,6 +198,7 @@ struct rc view_costs(struct view *v)
 		put_head(v, &all[i]);
 		put_budget(v, &all[i]);
 		put_costs(v, &all[i]);
+		put_customers(v, &all[i]);
 		json_close(&v->json, '}');
 	}
 	json_close(&v->json, ']');

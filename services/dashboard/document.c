@@ -3,6 +3,11 @@
 
 #include <stdlib.h>
 
+yyjson_doc *document_read(struct str text)
+{
+	return text.ptr ? yyjson_read(text.ptr, text.len, YYJSON_READ_NOFLAG) : NULL;
+}
+
 struct str document_text(yyjson_val *object, const char *name, struct arena *arena)
 {
 	yyjson_val *value = yyjson_obj_get(object, name);

@@ -12,6 +12,8 @@
 
 #include "common/host/json.h"
 
+/* NULL: the text is absent, or no JSON. The caller frees it. */
+yyjson_doc *document_read(struct str text);
 struct str document_text(yyjson_val *object, const char *name, struct arena *);
 /* Writes the value as it is. */
 void document_put(yyjson_val *value, struct json *);

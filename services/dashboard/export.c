@@ -32,7 +32,8 @@ static const char amounts[] =
 	"order_amount subscribed_amount signed_amount mortgaged_amount collected refunded "
 	"cancelled_amount commission spend prizes won_amount amount basis payable brought settled "
 	"carried budget cost per_lead per_visit per_subscription per_signing prize pool next_prize "
-	"net draw net_before net_after cumulative_before cumulative_after overpaid";
+	"net draw net_before net_after cumulative_before cumulative_after overpaid owed "
+	"overdue credit_limit price";
 /* Those that hold what the row's or answer's measure is. */
 static const char measured[] = "target planned actual forecast score missing value limit";
 

@@ -315,6 +315,20 @@ static void put_company(struct view *v)
 	json_close(&v->json, '}');
 }
 
+/* Which of what not every company uses has something to show. */
+static void put_uses(struct view *v, const struct redis_answer *stock,
+                     const struct redis_answer *owed)
+{
+	json_put_open(&v->json, "uses", '[');
+	if (stock->number)
+		json_str(&v->json, STR("stock"));
+	if (owed->number)
+		json_str(&v->json, STR("overdue"));
+	if (published_has_scorecards(v->watcher))
+		json_str(&v->json, STR("scores"));
+	json_close(&v->json, ']');
+}
+
 /* The latest day with its month, of the company or what a pass shows; null where none is kept. */
 struct rc view_live(struct view *v)
 {
@@ -322,10 +336,12 @@ struct rc view_live(struct view *v)
 	const struct redis_answer *fresh;
 	struct candidate days[DAYS_BACK];
 	int64_t latest_ms;
-	unsigned asof;
+	unsigned asof, stock, owed;
 
 	TRY(firing_read(v->firing, v->reader, v->watcher, v->arena));
 	asof = freshness_ask(v);
+	stock = view_read(v, "EXISTS", NULL, 0, "cover:stock");
+	owed = view_read(v, "EXISTS", NULL, 0, "owed:orders");
 	TRY(view_round(v));
 	fresh = v->answers;
 	latest_ms = freshness_watermark(v, asof, NULL);
@@ -343,6 +359,7 @@ struct rc view_live(struct view *v)
 	}
 	put_viewer(v);
 	put_company(v);
+	put_uses(v, &fresh[stock], &fresh[owed]);
 	json_name(&v->json, "alerts");
 	firing_put_severities(v, v->firing, v->route->kind, v->route->id);
 	v->answers = fresh;

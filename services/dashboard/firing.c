@@ -91,14 +91,18 @@ static bool severity_parse(yyjson_val *value, enum severity *out)
 static struct rule_value value_of(const struct fire *fire, yyjson_val *record, struct watch *watch,
                                   struct arena *memory)
 {
+	static const struct {
+		const char *name, *measure;
+	} known[] = { { "budget_threshold", "spend" }, { "order_overpaid", "collected" },
+		      { "stock_level", "available" },  { "credit_limit", "owed" },
+		      { "order_overdue", "owed" },     { "price_floor", "price" } };
 	struct rule_value value = published_rule(watch, fire->name, memory);
 
 	if (!value.measure.ptr)
 		value.measure = label_of(record, "measure", memory);
-	if (!value.measure.ptr && str_eq(fire->name, STR("budget_threshold")))
-		value.measure = STR("spend");
-	if (!value.measure.ptr && str_eq(fire->name, STR("order_overpaid")))
-		value.measure = STR("collected");
+	for (size_t i = 0; i < sizeof(known) / sizeof(known[0]) && !value.measure.ptr; i++)
+		if (str_eq_c(fire->name, known[i].name))
+			value.measure = str_from_c(known[i].measure);
 	return value;
 }
 
@@ -122,6 +126,7 @@ static bool take_record(yyjson_val *record, struct watch *watch, struct arena *m
 	fire->lead_id = label_of(record, "lead_id", memory);
 	fire->step = label_of(record, "step", memory);
 	fire->visit_id = label_of(record, "visit_id", memory);
+	fire->breach = label_of(record, "breach", memory);
 	take_subject(record, memory, fire);
 	fire->final = yyjson_obj_get(yyjson_obj_get(record, "_"), "once") != NULL;
 	fire->kind = label_of(record, "kind", memory);

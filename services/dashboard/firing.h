@@ -28,6 +28,7 @@ struct fire {
 	struct str payee_id, acknowledged_by;     /* absent: nobody */
 	struct str kind, id;                      /* the scope among its labels; absent: none */
 	struct str name, lead_id, step, visit_id; /* what it is about; absent: not that */
+	struct str breach;                        /* of a partner's contract */
 	struct str subject_kind, subject_id; /* the same, for a link to it; absent: the scope */
 	bool final;                          /* whoever acknowledges it closes it for good */
 	struct units units;                  /* of that or of the payee */

@@ -112,6 +112,12 @@ static unsigned ids_of(const struct view *v, struct str kind, struct str **out)
 	return kept->count;
 }
 
+static unsigned ask_scope(struct view *v, struct str kind, struct str id)
+{
+	return view_read(v, "HMGET", names, NAMES, "sales:%.*s:%.*s:%.*s", STR_ARG(kind),
+	                 STR_ARG(id), STR_ARG(v->route->period));
+}
+
 /* In a unit a person's part is what was credited there. */
 static unsigned ask_part(struct view *v, struct str id)
 {
@@ -121,8 +127,7 @@ static unsigned ask_part(struct view *v, struct str id)
 		return view_read(v, "HMGET", names, NAMES, "seat:payee:%.*s:%.*s:%.*s:%.*s",
 		                 STR_ARG(id), STR_ARG(r->kind), STR_ARG(view_escaped(v, r->id)),
 		                 STR_ARG(r->period));
-	return view_read(v, "HMGET", names, NAMES, "sales:%.*s:%.*s:%.*s", STR_ARG(r->by),
-	                 STR_ARG(id), STR_ARG(r->period));
+	return ask_scope(v, r->by, id);
 }
 
 static struct rc put_scopes(struct view *v)
@@ -174,12 +179,8 @@ struct rc view_scopes(struct view *v)
 	struct part *parts = arena_zalloc(v->arena, (ids->count + 1) * sizeof(*parts));
 	unsigned asof = freshness_ask(v), count;
 
-	for (unsigned i = 0; i < ids->count; i++) {
-		parts[i].id = ids->ids[i];
-		parts[i].number = view_read(v, "HMGET", names, NAMES, "sales:%.*s:%.*s:%.*s",
-		                            STR_ARG(r->kind), STR_ARG(ids->ids[i]),
-		                            STR_ARG(r->period));
-	}
+	for (unsigned i = 0; i < ids->count; i++)
+		parts[i] = (struct part){ ids->ids[i], ask_scope(v, r->kind, ids->ids[i]), { 0 } };
 	TRY(view_round(v));
 	count = take_parts(v, parts, ids->count);
 	json_put_str(&v->json, "kind", r->kind);

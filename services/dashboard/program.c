@@ -180,6 +180,7 @@ static struct rc run(const struct config *config)
 	firing_init(&d.api.firing);
 	waiting_init(&d.api.waiting);
 	open_leads_init(&d.api.open);
+	debts_init(&d.api.debts);
 	arena_init(&d.api.arena, 65536);
 	buf_init(&d.event, NULL);
 	rc = serve(&d, config);
@@ -196,6 +197,7 @@ static struct rc run(const struct config *config)
 	firing_release(&d.api.firing);
 	waiting_release(&d.api.waiting);
 	open_leads_release(&d.api.open);
+	debts_release(&d.api.debts);
 	arena_release(&d.api.arena);
 	buf_release(&d.event);
 	return rc;

@@ -294,45 +294,6 @@ struct units published_units(struct watch *watch, struct str scope_kind, struct 
 	return units;
 }
 
-/* ---- budgets ---- */
-
-static int64_t budget_of(const struct target_defined *target, enum period_kind kind,
-                         int32_t first_day)
-{
-	static const int32_t months[] = {
-		[PERIOD_MONTH] = 1, [PERIOD_QUARTER] = 3, [PERIOD_YEAR] = 12
-	};
-	struct civil_date first = civil_from_days(first_day);
-	int64_t budget = 0;
-
-	for (uint32_t i = 0; i < target->rows.count; i++) {
-		const struct target_defined_row *row = &target->rows.items[i];
-
-		if (row->year != first.year || !str_eq(row->measure, STR("spend")))
-			continue;
-		for (int32_t m = 0; m < months[kind]; m++)
-			budget += row->months.items[first.month - 1 + m];
-	}
-	return budget;
-}
-
-int64_t published_budget(struct watch *watch, struct str scope_kind, struct str id,
-                         enum period_kind kind, int32_t first_day, struct arena *arena)
-{
-	struct str scope = arena_join(arena, (struct str[]){ scope_kind, STR(":"), id }, 3);
-	const struct target_defined *target;
-	struct reference ref;
-	int64_t budget = 0;
-
-	if (kind < PERIOD_MONTH || !watch_lock(watch, &ref))
-		return 0;
-	target = reference_target(&ref, scope, end_of(&ref, kind, first_day));
-	if (target)
-		budget = budget_of(target, kind, first_day);
-	watch_unlock(watch);
-	return budget;
-}
-
 /* ---- targets ---- */
 
 struct goal {
@@ -418,6 +379,20 @@ unsigned published_targets(struct watch *watch, struct str scope_kind, struct st
 	}
 	watch_unlock(watch);
 	return count;
+}
+
+int64_t published_budget(struct watch *watch, struct str scope_kind, struct str id,
+                         enum period_kind kind, int32_t first_day, struct arena *arena)
+{
+	struct published_target *targets;
+	unsigned count = kind < PERIOD_MONTH ? 0
+	                                     : published_targets(watch, scope_kind, id, kind,
+	                                                         first_day, arena, &targets);
+
+	for (unsigned i = 0; i < count; i++)
+		if (str_eq(targets[i].measure, STR("spend")))
+			return targets[i].target;
+	return 0;
 }
 
 /* ---- rules and plans ---- */
@@ -563,4 +538,112 @@ unsigned published_contests(struct watch *watch, enum period_kind kind, int32_t 
 		count += take_contest(&ref, defined, at_ms, arena, &contests[count]);
 	watch_unlock(watch);
 	return count;
+}
+
+/* ---- partners ---- */
+
+#define RENEWALS_MOST 64 /* records of a contract that are followed to its end */
+
+static struct str *keep_texts(const struct str_list *list, struct arena *arena)
+{
+	struct str *texts = arena_alloc(arena, (list->count + 1) * sizeof(*texts));
+
+	for (uint32_t i = 0; i < list->count; i++)
+		texts[i] = arena_str(arena, list->items[i]);
+	return texts;
+}
+
+/* A contract goes on while one record follows the other. 0: no end is said. */
+static int64_t term_end(const struct reference *ref, const struct partner_defined *partner)
+{
+	for (unsigned i = 0; i < RENEWALS_MOST && partner->has_valid_to_ms; i++) {
+		const struct partner_defined *next =
+			reference_partner(ref, partner->partner_id, partner->valid_to_ms);
+
+		if (!next)
+			return partner->valid_to_ms;
+		partner = next;
+	}
+	return 0;
+}
+
+struct published_terms published_terms(struct watch *watch, struct str partner_id,
+                                       struct arena *arena)
+{
+	struct published_terms terms = { .credit_days = -1 };
+	const struct partner_defined *partner;
+	int64_t now_ms = system_wall_ms(), limit_minor;
+	struct reference ref;
+
+	if (!watch_lock(watch, &ref))
+		return terms;
+	terms.known = reference_knows_partner(&ref, partner_id);
+	limit_minor = reference_bound(&ref, BALANCE_ACCOUNT, partner_id, now_ms);
+	terms.credit_limit_minor = limit_minor == NO_BOUND ? 0 : limit_minor;
+	partner = reference_partner(&ref, partner_id, now_ms);
+	if (partner) {
+		terms.in_force = true;
+		terms.until_ms = term_end(&ref, partner);
+		terms.credit_days = partner->has_credit_days ? partner->credit_days : -1;
+		terms.region_ids = keep_texts(&partner->region_ids, arena);
+		terms.region_count = partner->region_ids.count;
+	}
+	watch_unlock(watch);
+	return terms;
+}
+
+/* ---- scorecards ---- */
+
+static struct published_scorecard keep_scorecard(const struct scorecard_defined *card,
+                                                 struct arena *arena)
+{
+	struct published_criterion *rows = arena_alloc(arena, card->rows.count * sizeof(*rows));
+
+	for (uint32_t i = 0; i < card->rows.count; i++) {
+		const struct scorecard_defined_row *row = &card->rows.items[i];
+
+		rows[i] = (struct published_criterion){ .measure = arena_str(arena, row->measure),
+			                                .of = keep_texts(&row->of, arena),
+			                                .of_count = row->of.count,
+			                                .from = row->from,
+			                                .to = row->to,
+			                                .weight = row->weight };
+	}
+	return (struct published_scorecard){ arena_str(arena, card->scorecard_id),
+		                             arena_str(arena, card->scope), rows,
+		                             card->rows.count };
+}
+
+unsigned published_scorecards(struct watch *watch, enum period_kind kind, int32_t first_day,
+                              struct arena *arena, struct published_scorecard **out)
+{
+	const struct scorecard_defined *card;
+	unsigned count = 0, place = 0;
+	enum period_kind scored;
+	struct reference ref;
+	int64_t at_ms;
+
+	*out = arena_alloc(arena, SCORECARDS_MOST * sizeof(**out));
+	if (!watch_lock(watch, &ref))
+		return 0;
+	at_ms = end_of(&ref, kind, first_day);
+	while (count < SCORECARDS_MOST &&
+	       (card = reference_next_scorecard(&ref, at_ms, &place)) != NULL)
+		if (period_kind_parse(card->period, &scored) && scored == kind)
+			(*out)[count++] = keep_scorecard(card, arena);
+	watch_unlock(watch);
+	return count;
+}
+
+bool published_has_scorecards(struct watch *watch)
+{
+	struct reference ref;
+	unsigned place = 0;
+	bool some;
+
+	if (!watch_lock(watch, &ref))
+		return false;
+	some = reference_next_scorecard(&ref, system_wall_ms(), &place) != NULL;
+	watch_unlock(watch);
+	return some;
 }

@@ -129,4 +129,33 @@ struct published_contest {
 unsigned published_contests(struct watch *, enum period_kind, int32_t first_day, struct arena *,
                             struct published_contest **out, int32_t *day);
 
+/* A partner's contract now; of one that is not in force only the limit holds. */
+struct published_terms {
+	bool known, in_force;
+	int64_t until_ms;           /* when it ends; 0: that is not said */
+	int64_t credit_limit_minor; /* 0: none */
+	int64_t credit_days;        /* below 0: none */
+	struct str *region_ids;     /* none: everywhere */
+	unsigned region_count;
+};
+struct published_terms published_terms(struct watch *, struct str partner_id, struct arena *);
+
+#define SCORECARDS_MOST 32 /* of one period */
+
+struct published_criterion {
+	struct str measure, *of;
+	unsigned of_count;
+	int64_t from, to, weight;
+};
+struct published_scorecard {
+	struct str scorecard_id, scope;
+	struct published_criterion *rows;
+	unsigned row_count;
+};
+/* Those that score such periods and are in force at its end or now, what comes first. */
+unsigned published_scorecards(struct watch *, enum period_kind, int32_t first_day, struct arena *,
+                              struct published_scorecard **out);
+/* Is any in force now? */
+bool published_has_scorecards(struct watch *);
+
 #endif

@@ -54,6 +54,14 @@ enum view_kind {
 	VIEW_PLACES,
 	VIEW_CONTACTS,
 	VIEW_SUPPRESSED,
+	VIEW_STOCK,
+	VIEW_PRODUCT_STOCK,
+	VIEW_PARTNERS,
+	VIEW_PARTNER,
+	VIEW_OVERDUE,
+	VIEW_SCORECARDS,
+	VIEW_SCORECARD,
+	VIEW_SCORES,
 	VIEW_REFUSALS,
 	VIEW_REFUSED,
 	VIEW_REDRIVE,
@@ -69,6 +77,7 @@ enum access {
 	ACCESS_SCOPE,       /* one that shows the scope in the path */
 	ACCESS_PEOPLE,      /* the same, but no partner: people are named */
 	ACCESS_PAY,         /* one that also shows the pay there */
+	ACCESS_PARTNER,     /* one that shows the partner in the path */
 	ACCESS_COMPANY,     /* one of the company */
 	ACCESS_COMPANY_PAY, /* one of the company with pay */
 };

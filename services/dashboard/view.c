@@ -152,6 +152,22 @@ struct str view_escaped(struct view *v, struct str id)
 	return buf_str(&out);
 }
 
+struct str view_unescaped(struct view *v, struct str part)
+{
+	struct buf out;
+
+	buf_init(&out, v->arena);
+	for (size_t i = 0; i < part.len; i++) {
+		struct str rest = str_from(part, i);
+		bool colon = str_starts(rest, STR("%3A"));
+
+		buf_put(&out, colon ? STR(":") : str_of(rest.ptr, 1));
+		if (colon || str_starts(rest, STR("%25")))
+			i += 2;
+	}
+	return buf_str(&out);
+}
+
 bool view_lies_in(const struct view *v, struct str kind, struct str id)
 {
 	const struct route *r = v->route;

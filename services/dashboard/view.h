@@ -20,6 +20,7 @@
 #include "services/dashboard/published.h"
 
 struct company;
+struct debts;
 struct firing;
 struct waiting;
 struct open_leads;
@@ -46,6 +47,7 @@ struct view {
 	struct firing *firing;
 	struct waiting *waiting;
 	struct open_leads *open;
+	struct debts *debts;
 	struct responder *responder; /* NULL: alerts are acknowledged elsewhere */
 	const char *const *links;    /* addresses of an order, a lead and a customer elsewhere */
 	bool post;                   /* something is to be done, of what the body says */
@@ -87,6 +89,8 @@ int64_t view_number(const struct redis_answer *hash, const char *field, int64_t 
 void view_instant(struct view *, const char *name, int64_t ms);
 /* The id that seat keys have: without colons. */
 struct str view_escaped(struct view *, struct str id);
+/* And back. */
+struct str view_unescaped(struct view *, struct str part);
 
 /* Does a unit or payee lie in the scope of the route at its period's end? Everything lies in the
  * company. */
@@ -114,6 +118,8 @@ view_fn view_figures, view_days, view_scopes, view_board, view_tree, view_member
 	view_freshness, view_live, view_alerts, view_signals, view_leads, view_targets,
 	view_attainment, view_statements, view_campaign, view_cost, view_costs, view_contest,
 	view_contests, view_places, view_contacts, view_open, view_plan, view_compare, view_search,
-	view_parts, view_payroll, view_reached, view_health, view_suppressed;
+	view_parts, view_payroll, view_reached, view_health, view_suppressed, view_stock,
+	view_product_stock, view_partners, view_partner, view_overdue, view_scorecards,
+	view_scorecard, view_scores;
 
 #endif

@@ -213,6 +213,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	firing_init(&api.firing);
 	waiting_init(&api.waiting);
 	open_leads_init(&api.open);
+	debts_init(&api.debts);
 	arena_init(&api.arena, 65536);
 	buf_init(&event, NULL);
 	rc = catalog_step(&api.catalog, &reader, &api.arena, system_now_ms());
@@ -227,6 +228,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	firing_release(&api.firing);
 	waiting_release(&api.waiting);
 	open_leads_release(&api.open);
+	debts_release(&api.debts);
 	arena_release(&api.arena);
 	free(reader.wanted);
 	return 0;

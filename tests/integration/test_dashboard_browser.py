@@ -756,7 +756,7 @@ def must_find(reader: Reader, order: str) -> None:
 
 def must_show_the_shards(reader: Reader) -> None:
     reader.opens("Operation")
-    reader.browser.sees("orders (orders)", "commissions (credits)", "scoreboard (measures)",
+    reader.browser.sees("Commissions (tally-commissions)", "Figures (tally-scoreboard)",
                         "owned", "tallyworks-orders-", "Processes 1", "Incoming 0/s",
                         "Processed 0/s", "Shown 0/s", "Waiting 0", gethostname(),
                         "Commissions are up to date.",

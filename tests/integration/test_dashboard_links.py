@@ -33,6 +33,9 @@ SCOPES = [("company", "all"), ("region", "r-1"), ("region", "r-9"), ("city", "c-
           ("city", "c-9"), ("team", "t-1"), ("team", "t-9"), ("payee", "p-1"), ("payee", "p-2"),
           ("payee", "p-9"), ("partner", "a-1"), ("partner", "a-9"), ("channel", "web")]
 NAMES = {one: f"Name{number:02}" for number, one in enumerate(SCOPES)}
+CARDS = {"sellers": ("payee", "collected"), "earners": ("payee", "commission"),
+         "teams": ("team", "collected"), "dealers": ("partner", "collected")}
+STOCK = 64000004
 PEOPLE = [
     {**ctl.PEOPLE[0], "boards": {"measures": ["collected", "commission"], "periods": ["month"]}},
     *({"kind": kind_of, "unit_id": name, "name": NAMES[scope], **more}
@@ -53,6 +56,9 @@ PEOPLE = [
      "period": "month", "prizes": [500, 300]},
     {"kind": "contest", "contest_id": "promoters", "measure": "collected", "entrants": "payees",
      "period": "month", "prizes": [700, 100], "role": ROLE, "unit_id": "t-1"},
+    *({"kind": "scorecard", "scorecard_id": name, "scope": scope, "period": "month", "rows": [
+        {"measure": measure, "from": 0, "to": 10 ** 9, "weight": 100}]}
+      for name, (scope, measure) in CARDS.items()),
     ctl.PEOPLE[5],
     {"kind": "plan", "plan_id": "promoters", "version": 1, "rows": [{"level": 9, "rate_ppm": 0}],
      "components": [{"component_id": "brought", "on": "units", "role": ROLE,
@@ -144,6 +150,33 @@ def fill_alert(number: int, scope: tuple[str, str]) -> Iterator[tuple[str, ...]]
         "labels": [{"name": "kind", "value": scope[0]}, {"name": "id", "value": scope[1]}]})
 
 
+def fill_balances() -> Iterator[tuple[str, ...]]:
+    """Each person and each partner has an overdue order; no link but the company's shows both the
+    owner and the partner of one."""
+    yield "ZADD", "cover:stock", "2", "sofa:main"
+    yield "ZADD", "locations:sofa", "1", "main"
+    yield "SET", "balance:product:sofa:main", json.dumps({"amount": STOCK})
+    for payee, partner, owed in (
+            ("p-1", "a-9", sales(("payee", "p-1"))), ("p-2", "a-9", sales(("payee", "p-2"))),
+            ("p-9", "a-9", sales(("payee", "p-9"))), ("p-9", "a-1", sales(("partner", "a-1")))):
+        order, team = f"late-{payee}-{partner}", UNITS[payee]
+        yield "ZADD", "owed:orders", "18262", order
+        yield "SET", f"order:{order}", json.dumps({
+            "order_id": order, "status": "open", "amount": owed, "pay_by": "2020-01-01",
+            "channel_id": "web", "partner_id": partner, "splits": [{
+                "payee_id": payee, "team_id": team, "city_id": f"c{team[1:]}",
+                "region_id": f"r{team[1:]}"}]})
+    for partner in ("a-1", "a-9"):
+        yield "SET", f"balance:partner:{partner}:main", json.dumps({
+            "amount": sales(("partner", partner)), "counted": f"{DAY}T00:00:00.000Z"})
+    for name, (kind, measure) in CARDS.items():
+        for scope in (scope for scope in SCOPES if scope[0] == kind):
+            value = pay(scope) if measure == "commission" else sales(scope)
+            yield "HSET", f"scores:{name}:{MONTH}", scope[1], json.dumps({
+                "score": 7, "rows": [{"measure": measure, "value": value, "points": 7}]})
+    yield "HSET", f"scores:sellers:{BEFORE}", "p-3", json.dumps({"score": 1, "rows": []})
+
+
 def fill(place: Place) -> None:
     commands: list[tuple[str, ...]] = [("HSET", "asof:orders", "0", json.dumps(
         {"watermark": int(NOW.timestamp() * 1000)}))]
@@ -160,7 +193,7 @@ def fill(place: Place) -> None:
             {"measure": "commission", "period": MONTH, "target": pay(scope), "planned": 1,
              "actual": 1, "forecast": 1}]})))
         commands += fill_alert(number, scope)
-    commands += fill_windows("p-1")
+    commands += [*fill_windows("p-1"), *fill_balances()]
     commands += [("HSET", f"pay:partner:{one}:{MONTH}", "payable", "99") for one in ("a-1", "a-9")]
     commands += [("SET", "commission:k-moved", f"p-3 {BEFORE}"),
                  ("HSET", f"lines:p-3:{BEFORE}", "k-moved", line_of("o-x", f"{BEFORE}-05", 5))]
@@ -185,7 +218,7 @@ def paths(template: str) -> Iterator[str]:
     kind_at = next((at for at, word in enumerate(words)
                     if word and word != "id" and not values(word)), None)
     ids = [("", name) for name in ("p-1", "p-2", "p-9", "o-p-1", "o-p-2", "o-p-9", "k-p-1",
-                                   "k-p-2", "k-p-9", "best", "web")]
+                                   "k-p-2", "k-p-9", "best", "web", "a-1", "a-9", "sofa", *CARDS)]
     things = SCOPES if kind_at is not None else ids if "id" in words else [("", "")]
     fixed = [values(word) if values(word) else [part] for word, part in zip(words, parts)]
     for kind, name in things:
@@ -200,6 +233,7 @@ def paths(template: str) -> Iterator[str]:
 def secrets_of(shown: set[tuple[str, str]], with_pay: bool) -> list[str]:
     kept = [str(one(scope)) for scope in SCOPES if scope not in shown for one in (sales, in_role)]
     kept += [NAMES[scope] for scope in SCOPES if scope not in shown and scope[0] != "channel"]
+    kept += [] if ("company", "all") in shown else [str(STOCK)]
     return kept + [str(pay(scope)) for scope in SCOPES if scope not in shown or not with_pay]
 
 
@@ -283,6 +317,31 @@ def must_pay_partners(dashboard: Dashboard, place: Place, key: str) -> None:
         must(status == wanted, f"partner {partner}: {status}")
 
 
+def must_show_balances(dashboard: Dashboard, place: Place, key: str) -> None:
+    """What is one's own is there: overdue orders, the account, scores; these by whose team one was
+    in, and with pay only where the link has it."""
+    def ask(words: tuple[str, ...], path: str) -> Any:
+        status, _, body = dashboard.get(f"/api/v1/{path}", **bearer(link(place, key, *words)["url"]))
+        must(status == 200, f"{words}: {path}: {status} {body!r}")
+        return json.loads(body)
+
+    for words, path, name, wanted in (
+            (("payee", "p-1"), "overdue/payee/p-1", "order_id", ["late-p-1-a-9"]),
+            (("partner", "a-1"), "overdue/partner/a-1", "payee_id", [None]),
+            (("team", "t-1"), "overdue/team/t-1", "payee_id", ["p-1", "p-2"]),
+            (("team", "t-1"), f"scorecards/sellers/{MONTH}", "id", ["p-1", "p-2"]),
+            (("team", "t-1"), "scores/payee/p-1", "scorecard_id", ["sellers"]),
+            (("payee", "p-1"), "scores/payee/p-1", "scorecard_id", ["sellers", "earners"]),
+            (("team", "t-9"), "scores/payee/p-3", "period", []),
+            (("company",), "scores/payee/p-3", "period", [BEFORE]),
+            (("company",), "stock", "available", [STOCK])):
+        found = [row.get(name) for row in ask(words, path)["rows"]]
+        must(found == wanted, f"{words}: {path}: {found}, should be {wanted}")
+    own = ask(("partner", "a-1"), "partners/a-1")
+    must(own["owed"] == own["overdue"] == sales(("partner", "a-1")) and "breaches" not in own,
+         f"{own}")
+
+
 def must_end(stage: Stage, operator: Operator, key: str, headers: dict[str, str]) -> None:
     dashboard, path = operator.dashboard, "/api/v1/live"
     dashboard.problem("/api/v1/stream", 403, **headers)
@@ -336,6 +395,7 @@ def test() -> None:
         must_list_orders(dashboard, place, key)
         must_go_by_the_month(dashboard, place, key)
         must_pay_partners(dashboard, place, key)
+        must_show_balances(dashboard, place, key)
         must_end(stage, operator, key, bearer(made["url"]))
         must_refuse_words(place, key)
         must(dashboard.drain() == 0, "drained")

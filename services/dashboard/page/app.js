@@ -8,12 +8,13 @@ import * as views from "./views.js";
 import { aside, choose, language, word } from "./words.js";
 
 const NAV = [["overview", ""], ["leads", "leads"], ["alerts", "alerts"], ["tree", "tree"],
-	["boards", "board"], ["channels", "list/channel"], ["partners", "list/partner"],
+	["boards", "board"], ["channels", "list/channel"], ["partners", "list/partner"], ["balances", "balances"],
 	["campaigns", "list/campaign"], ["projects", "list/project"], ["products", "list/product"],
 	["shards", "shards"]];
 // What there is for somebody with a personal link.
 const own = ({ kind, id }) => [["own", ""], ["figures", `scope/${kind}/${id}`],
 	["region", "city", "team"].includes(kind) ? ["people", `members/${kind}/${id}`] : null,
+	kind === "partner" ? ["account", `account/${id}`] : null,
 	...(shows().people ? [["leads", `leads/${kind}/${id}`], ["alerts", `alerts/${kind}/${id}`]] : [])].filter(Boolean);
 // Read when somebody opens the first view of a file.
 const later = (file, name) => async (...parts) => (await import(file))[name](...parts);
@@ -23,7 +24,11 @@ const VIEWS = { "": views.overview, tree: views.tree, board: views.board, list: 
 	order: later("./pay.js", "order"), commission: later("./pay.js", "commission"), payroll: later("./pay.js", "payroll"),
 	shards: later("./operation.js", "shards"), refusals: later("./operation.js", "refusals"),
 	costs: later("./costs.js", "costs"), split: later("./split.js", "split"), contests: later("./contests.js", "contests"),
-	contacts: later("./contacts.js", "contacts"), suppressed: later("./contacts.js", "suppressed") };
+	contacts: later("./contacts.js", "contacts"), suppressed: later("./contacts.js", "suppressed"),
+	balances: later("./balances.js", "balances"), stock: later("./stock.js", "stock"),
+	overdue: later("./overdue.js", "overdue"), accounts: later("./partners.js", "accounts"),
+	account: later("./partners.js", "account"), scorecards: later("./scores.js", "scorecards"),
+	scores: later("./scores.js", "scores") };
 const READ_MS = 5000; // at most so often while events come
 const SAY_MS = 2500, PLACE_MS = 300;
 const OF_OPERATORS = ["shards", "refusals"]; // they change without a figure that changes

@@ -12,6 +12,13 @@ const KINDS = ["channel", "partner", "campaign"];
 const STEPS = ["collected", "spend", "commission", "cost"];
 const RESULTS = ["budget", "per_lead", "per_visit", "per_subscription", "per_signing"];
 
+function customers() {
+	const of = (row, name) => (name === "satisfaction" ? f.share(row.marks, row.answers) : row[name]);
+	return ["new_customers", "repeat_orders", "satisfaction"].map((name) => ({ head: word(name), number: true,
+		optional: true, sort: (row) => of(row, name),
+		cell: (row) => (of(row, name) === undefined ? "\u2013" : f.figure(name, of(row, name))) }));
+}
+
 export async function costs(kind = "channel", period = "", from = "1") {
 	const live = period ? null : await now();
 	period ||= live.month?.period ?? "";
@@ -32,7 +39,7 @@ export async function costs(kind = "channel", period = "", from = "1") {
 				cell: (row) => (row.status ? word(`campaign_${row.status}`) : "\u2013") },
 			...STEPS.map(money),
 			{ head: word("cost_ppm"), number: true, sort: (row) => row.cost_ppm,
-				cell: (row) => f.percent(row.cost_ppm) }, ...RESULTS.map(money)], answer.rows,
+				cell: (row) => f.percent(row.cost_ppm) }, ...RESULTS.map(money), ...customers()], answer.rows,
 		wholeOf(answer, where))
 			: node("p", {}, word("nothing")),
 		answer.rows.length && next <= answer.total ? node("p", {}, link(word("more"), "costs", kind,

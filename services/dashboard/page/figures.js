@@ -10,6 +10,7 @@ import { aside, colon, word } from "./words.js";
 
 const MAIN = ["orders", "order_amount", "collected", "refunded", "commission"];
 const OF_LEADS = ["leads", "leads_assigned", "visits_valid", "sla_rate", "win_rate", "won_amount"];
+const OF_CUSTOMERS = ["new_customers", "repeat_orders", "repeat_rate", "satisfaction", "answers"];
 const FUNNEL = ["leads", "leads_qualified", "leads_contacted", "leads_visited", "leads_subscribed",
 	"leads_signed", "leads_paid"];
 const TEAMS = 200; // of one unit
@@ -89,7 +90,9 @@ function outcome(days, name) {
 		return f.share(lead(days, "sla_met"), lead(days, "sla_met") + lead(days, "sla_missed"));
 	if (name === "win_rate")
 		return f.share(lead(days, "won"), lead(days, "won") + lead(days, "lost"));
-	return lead(days, name);
+	if (name === "repeat_rate")
+		return f.share(lead(days, "repeat_orders"), lead(days, "new_customers") + lead(days, "repeat_orders"));
+	return name === "satisfaction" ? f.share(lead(days, "marks"), lead(days, "answers")) : lead(days, name);
 }
 
 // Each step with its share of all, and of those who came to the step before.
@@ -108,8 +111,16 @@ function funnel(days, month) {
 export const bar = (value, most) => node("meter", { value: Math.max(0, value), max: Math.max(1, most),
 	"aria-hidden": "true" });
 
+const occurring = (names, days) => names.filter((name) => outcome(days.now, name) || outcome(days.then, name));
+
+function ofCustomers(days, month, cards) {
+	const names = occurring(OF_CUSTOMERS, days);
+	return names.length ? [node("h2", {}, `${word("customers")}${colon()}${month}`),
+		node("div", { class: "cards" }, cards(names, outcome))] : [];
+}
+
 function ofLeads(days, month, cards) {
-	const names = OF_LEADS.filter((name) => outcome(days.now, name) || outcome(days.then, name));
+	const names = occurring(OF_LEADS, days);
 	return names.length ? [node("h2", {}, `${word("leads")}${colon()}${month}`),
 		node("div", { class: "cards" }, cards(names, outcome)), funnel(days.now, month)] : [];
 }
@@ -167,6 +178,7 @@ export async function standing(kind, id, month, today, aims, beside = null) {
 		node("h2", {}, `${word(today ? "monthToDate" : "month")}${colon()}${month}`),
 		node("div", { class: "cards" }, cards(MAIN.filter((name) => name !== "commission"
 			|| total(days.now, name)), total)),
+		ofCustomers(days, month, cards),
 		today ? latestDay(today, [...(then?.days ?? []), ...now.days]) : null,
 		ofLeads(days, month, cards)].flat();
 }

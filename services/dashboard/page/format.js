@@ -9,8 +9,9 @@ const locale = () => (language() === "zh" ? "zh-CN" : "en-GB");
 export const MONEY = new Set(["order_amount", "subscribed_amount", "signed_amount",
 	"mortgaged_amount", "collected", "refunded", "cancelled_amount", "commission", "accrued",
 	"clawed_back", "held", "payable", "settled", "won_amount", "spend", "prizes", "per_lead",
-	"per_visit", "per_subscription", "per_signing", "brought", "carried", "paidOut", "net", "draw"]);
-const RATES = new Set(["sla_rate", "win_rate"]); // parts per million
+	"per_visit", "per_subscription", "per_signing", "brought", "carried", "paidOut", "net", "draw",
+	"owed", "price"]);
+const RATES = new Set(["sla_rate", "win_rate", "repeat_rate"]); // parts per million
 
 let currency = "", decimals = 2;
 
@@ -59,7 +60,12 @@ export function percent(ppm) {
 		{ maximumFractionDigits: 1 }).format(ppm / 10000)}\u00a0%`;
 }
 
+// An average of marks from 0 to 10, in millionths.
+export const mark = (millionths) => (millionths === undefined ? "\u2013" : (millionths / 1e6).toFixed(1));
+
 export function figure(name, value) {
+	if (name === "satisfaction")
+		return mark(value);
 	return RATES.has(name) ? percent(value) : MONEY.has(name) ? money(value) : count(value);
 }
 
@@ -91,7 +97,7 @@ const MANIFOLD = 1000; // per cent; from there on it is told how many times as m
 // How a figure stands against another: by how many per cent, a rate by how many points, and which way.
 export function against(name, now, then) {
 	const rate = RATES.has(name);
-	if (rate ? now === undefined || then === undefined : !then)
+	if (now === undefined || (rate ? then === undefined : !then))
 		return { text: "", way: "" };
 	const change = rate ? (now - then) / 10000
 		: (Number(now) - Number(then)) / Math.abs(Number(then)) * 100;
@@ -139,6 +145,10 @@ export const monthName = (period) => (isMonth(period) ? new Intl.DateTimeFormat(
 export const dayName = (day) => new Intl.DateTimeFormat(locale(), { weekday: "short", day: "numeric",
 	month: "short", timeZone: "UTC" }).format(Date.parse(`${day}T00:00:00Z`));
 
+// "21 Dec 2026"
+export const date = (day) => new Intl.DateTimeFormat(locale(), { dateStyle: "medium", timeZone: "UTC" })
+	.format(Date.parse(`${day}T00:00:00Z`));
+
 export function daysIn(month) {
 	const [year, number] = month.split("-").map(Number);
 	return new Date(Date.UTC(year, number, 0)).getUTCDate();
@@ -166,6 +176,9 @@ export const isDay = (period) => /^\d{4}-\d\d-\d\d$/.test(period ?? "");
 // "1 Dec \u2013 21 Dec"
 export const span = (from, through) => new Intl.DateTimeFormat(locale(), { day: "numeric", month: "short",
 	year: "numeric", timeZone: "UTC" }).formatRange(Date.parse(`${from}T00:00:00Z`), Date.parse(`${through}T00:00:00Z`));
+
+// Whether a period has ended.
+export const hasEnded = (period) => isOver(dayBefore(begins(away(period, 1)), 1));
 
 export const isMonth = (period) => /^\d{4}-\d\d$/.test(period ?? "");
 

@@ -8,7 +8,7 @@ export const BEHIND_MS = 5000; // a batch of measures may take a second
 
 // Whose work the records of a topic are, and who does it.
 const WORK = { orders: "tally-orders", credits: "tally-commissions", measures: "tally-scoreboard",
-	signals: "tally-alerts", leads: "tally-leads", campaigns: "tally-campaigns" };
+	signals: "tally-alerts", leads: "tally-leads", campaigns: "tally-campaigns", balances: "tally-balances" };
 
 // "Commissions are 30 seconds behind: tally-commissions is not running."
 export function delay(topics, { lag, unowned, partitions, state, waiting_since: waiting, time }) {

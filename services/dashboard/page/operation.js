@@ -87,7 +87,8 @@ export async function shards() {
 		answer.asked && answer.asked.answered < answer.asked.addresses ? node("p", { class: "warn" },
 			word("notAnswered", answer.asked.addresses - answer.asked.answered,
 				answer.asked.addresses)) : null,
-		answer.workers.map((worker) => [node("h2", {}, `${worker.worker}${aside(worker.topic)}`),
+		answer.workers.map((worker) => [node("h2", {}, `${word(`work_${worker.topic}`)}${
+			aside(`tally-${worker.worker}`)}`),
 			...(asked ? facts(worker) : []), table(worker.worker, columns(worker), worker.shards),
 			times(worker)]),
 		asof(answer)].flat(2);

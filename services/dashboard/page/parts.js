@@ -3,12 +3,13 @@
 // only, never markup.
 import { titleOf } from "./answers.js";
 import * as f from "./format.js";
-import { Problem, ask, file, path, shows, templates } from "./source.js";
+import { Problem, ask, file, path, shows, templates, uses } from "./source.js";
 import { colon, language, word } from "./words.js";
 
 export const opened = new Set(); // what somebody has opened in this view, by data-key
 
 const UNITS = ["region", "city", "team"];
+const OWING = ["company", ...UNITS, "payee", "channel"]; // a partner's overdue orders stand in its account
 const LONG = 13; // signs of a figure that is written smaller
 const LESS_IS_GOOD = new Set(["refunded", "cancelled", "cancelled_amount", "clawed_back"]);
 
@@ -74,6 +75,10 @@ export function tabsOf(kind, id, period, here, paid = kind === "payee") {
 		UNITS.includes(kind) ? ["people", "members", kind, id, period] : null,
 		paid && (shows().pay || shows().partner) && (!period || f.isMonth(period))
 			? ["lines", "person", kind === "partner" ? `partner:${id}` : id, period] : null,
+		kind === "partner" ? ["account", "account", id] : null,
+		kind === "product" && uses("stock") ? ["stock", "stock", "product", id] : null,
+		OWING.includes(kind) && uses("overdue") ? ["overdue", "overdue", kind, id] : null,
+		["payee", "team"].includes(kind) && uses("scores") ? ["scores", "scores", kind, id] : null,
 		kind === "product" || !shows().people ? null : ["leads", "leads", kind, id],
 		shows().people ? ["alerts", "alerts", kind, id] : null].filter(Boolean);
 	return node("div", { class: "tabs" }, tabs.map(([name, ...parts]) => node("a", {

@@ -258,7 +258,8 @@ export async function person(id, month, from = "") {
 		partner ? tabsOf("partner", partner, month, "lines", true) : tabsOf("payee", id, month, "lines"),
 		own(answer.pay, month, closed, closed ? [] : ahead(more.windows, ranked)),
 		await deductions(taken.lines, more.bonuses), statement(closed),
-		windows(more.windows.filter((row) => row.period || !closed)), places(ranked), bonuses(more.bonuses),
+		windows(more.windows.filter((row) => row.period || !closed).map((row) => (closed && f.hasEnded(row.period)
+			? { ...row, next_from: undefined } : row))), places(ranked), bonuses(more.bonuses),
 		node("h2", {}, `${word("lines")}${aside(f.count(answer.total))}`),
 		node("div", { class: "tabs" }, tab(word("newestFirst"), !some),
 			tab(word("onlyDeducted"), from === "deducted", "deducted"), tab(word("toPrint"), from === "all", "all")),
@@ -327,6 +328,8 @@ export async function order(id) {
 	return [title(`${word("order")} ${id}`),
 		node("p", {}, `${word("status")}${colon()}${word(`status_${doc.status}`)}${comma()}`,
 			`${word("currency")}${colon()}${doc.currency ?? "\u2013"} `, outside("order", id, word("elsewhere"))),
+		doc.pay_by ? node("p", { class: doc.overdue ? "warn" : null }, word(doc.overdue ? "isOverdue" : "isDue",
+			f.date(doc.pay_by), f.money(doc.overdue))) : null,
 		answer.waiting ? node("p", { class: "warn" }, word("waiting", answer.waiting)) : null,
 		answer.complete ? null : node("p", { class: "warn" }, word("notAllLines")),
 		node("div", { class: "cards" }, ["order_amount", "collected", "refunded"].map((name) =>
@@ -347,6 +350,8 @@ export async function order(id) {
 }
 
 teach({
+	isDue: ["To be paid by {0}.", "付款截止日：{0}。"],
+	isOverdue: ["{1} is overdue: it was to be paid by {0}.", "逾期未付 {1}，付款截止日为 {0}。"],
 	before: ["before", "此前"],
 	noLines: ["A month of so many lines is not listed.", "明细过多，未列出。"],
 	nothingYet: ["There are none in this month.", "该月没有提成明细。"],

@@ -93,6 +93,7 @@ function learn(told) {
 	use(told.currency);
 	useToday(told.today);
 	links = told.links ?? links;
+	used = told.uses ?? used;
 	return told;
 }
 
@@ -109,6 +110,9 @@ export async function askOrNull(where) {
 
 let links = {}; // address templates of other systems, by kind; live tells them
 export const templates = () => links;
+
+let used = []; // of stock, overdue and scores those that the company has; live tells them
+export const uses = (name) => used.includes(name);
 
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 

@@ -12,12 +12,13 @@ import { colon, comma, has, teach, word } from "./words.js";
 const READ = 1000, FOLD = 10, LOOK_MS = 400, TOGETHER = 16; // answers in one request
 const HOURS = [4, 24, 168];
 
+const OF_BALANCES = ["stock_level", "credit_limit", "price_floor", "partner_breach"];
 const SEVERITIES = ["critical", "warning", "info"];
 
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
 const label = (alert, name) => alert.labels.find((one) => one.name === name)?.value;
-const kindOf = (alert) => [alert.name, label(alert, "step")].filter(Boolean).join("_");
+const kindOf = (alert) => [alert.name, label(alert, "step") ?? label(alert, "breach")].filter(Boolean).join("_");
 
 const worse = (a, b) => SEVERITIES.indexOf(a) - SEVERITIES.indexOf(b);
 
@@ -38,9 +39,12 @@ function kinds(rows) {
 // The value and its limit as what they are: a share, money, a number.
 function amounts(alert) {
 	const { measure } = alert;
-	const told = (value) => (alert.ratio ? f.rate(value) : f.figure(measure, value));
+	const told = (value) => (!alert.ratio ? f.figure(measure, value)
+		: measure === "marks" ? f.mark(value) : f.rate(value));
 	if (alert.value === undefined || !measure)
 		return null;
+	if (alert.limit === undefined && has(`${measure}_is`))
+		return word(`${measure}_is`, told(alert.value));
 	return alert.limit === undefined ? told(alert.value)
 		: word(has(`${alert.name}_value`) ? `${alert.name}_value` : "alertValue", told(alert.value),
 			told(alert.limit));
@@ -52,13 +56,29 @@ export function headline(alert) {
 	if (!has(name))
 		return `${f.plain(alert.name)}${colon()}${alert.labels.map((one) => one.value).join(comma())}`;
 	return word(alert.severity !== "critical" && has(soon) ? soon : name,
-		measure ? word(measure) : alert.labels[0]?.value, label(alert, "period"));
+		measure ? word(measure) : alert.labels[0]?.value, label(alert, "period"), alert.scope?.name ?? alert.scope?.id,
+		label(alert, "location_id") ?? alert.subject?.name ?? alert.subject?.id);
 }
+
+// The stock or account itself, and where or with what.
+function ofBalance(alert) {
+	const { scope: { kind, id, name }, subject: product } = alert, place = label(alert, "location_id");
+	const page = { product: ["stock", "product"], partner: ["account"] }[kind] ?? ["scope", kind];
+	return [link(called(id, name), ...page, id), place ? `${comma()}${place}` : null,
+		product ? [comma(), ...called(product.id, product.name)] : null];
+}
+
+// Of those the reason is the order that caused it.
+const reason = ({ name, reason: text, subject: about }) => (OF_BALANCES.includes(name)
+	? node("span", {}, `${word("order")} `, link(text, "order", text))
+	: text === about?.id ? null : node("span", {}, text));
 
 // What an alert is about, as a link to where it is seen: here, or in the system that has it.
 function subject(alert) {
 	const { subject: about, scope } = alert, own = { order: ["order"], customer: ["contacts"] };
-	if (about && ["campaign", "product", "payee"].includes(about.kind))
+	if (scope && OF_BALANCES.includes(alert.name))
+		return ofBalance(alert);
+	if (about && ["campaign", "product", "payee", "partner"].includes(about.kind))
 		return link(called(about.id, about.name), "scope", about.kind, about.id);
 	if (about)
 		return outside(about.kind, about.id) ?? (own[about.kind] ? link(about.id, ...own[about.kind], about.id)
@@ -152,7 +172,7 @@ function item(alert, responds) {
 	return node("li", { class: `alert ${open ? alert.severity : "taken"}`, "data-key": alert.alert_key },
 		responds && open ? node("input", { type: "checkbox", name: "pick", "aria-label": headline(alert) }) : null,
 		node("strong", {}, subject(alert)), node("span", { title: f.instant(alert.starts) }, f.when(alert.starts)),
-		amounts(alert) ? node("span", {}, amounts(alert)) : null, alert.reason ? node("span", {}, alert.reason) : null,
+		amounts(alert) ? node("span", {}, amounts(alert)) : null, alert.reason ? reason(alert) : null,
 		silenced ? node("span", {}, word("silencedUntil", f.instant(alert.silenced_until))) : null,
 		state ? node("span", {}, state) : null);
 }
@@ -321,4 +341,29 @@ teach({
 	refund_rate_high: ["Many refunds, {1}", "退款率过高，{1}"],
 	win_rate_low: ["Few opportunities won, {1}", "赢单率过低，{1}"],
 	registrations_high: ["Very many claims, {1}", "报备过多，{1}"],
+	stock_level: ["{2} is oversold at {3}", "{2} 在 {3} 已超卖"],
+	stock_level_soon: ["{2} is low or sold out at {3}", "{2} 在 {3} 库存不足或售罄"],
+	available_is: ["{0} available", "可用 {0} 件"],
+	next_stock_level: ["reorder, or move stock from another location; tell customers whose orders have to wait.",
+		"补货或从其他仓调拨；需等货的订单请告知客户。"],
+	credit_limit: ["{2} is over its credit limit", "{2} 已超出授信额度"],
+	credit_limit_soon: ["{2} is near its credit limit", "{2} 的授信额度即将用完"],
+	credit_limit_value: ["owes {0}, limit {1}", "欠款 {0}，额度 {1}"],
+	next_credit_limit: ["ask for a payment before the next delivery, or raise the limit.", "下次发货前催收货款，或上调额度。"],
+	order_overdue: ["Order {0} is overdue", "订单 {0} 逾期未付"],
+	owed_is: ["owes {0}", "欠款 {0}"],
+	next_order_overdue: ["remind the buyer, or agree on a new date and amend the order.", "向买方催款，或商定新的付款日并修改订单。"],
+	price_floor: ["{2} sold {3} below the price floor", "{2} 低于最低限价销售 {3}"],
+	price_floor_value: ["{0} a piece, floor {1}", "单价 {0}，最低限价 {1}"],
+	next_price_floor: ["ask who approved the price, and correct the order if it is wrong.", "核实该价格由谁批准；如有误，请更正订单。"],
+	all_partner_breach_region: ["partners that sell outside their regions", "跨区域销售（窜货）"],
+	partner_breach_region: ["{2} sold outside its regions", "{2} 跨区域销售"],
+	next_partner_breach_region: ["take it up with the partner, or add the region to its contract.",
+		"与合作伙伴沟通，或将该区域加入其合同。"],
+	all_partner_breach_term: ["partners that sell without a contract in force", "合同有效期外销售"],
+	partner_breach_term: ["{2} sold without a contract in force", "{2} 在合同有效期外销售"],
+	next_partner_breach_term: ["renew the contract, or stop taking the partner's orders.", "续签合同，或停止接收其订单。"],
+	order_conflict: ["Order {0} conflicts with a partner's claim", "订单 {0} 与合作伙伴的报备冲突"],
+	next_order_conflict: ["decide whose customer it is, correct the order's partner if need be, then settle it here.",
+		"确定客户归属，必要时更正订单的合作伙伴，然后在此确认解决。"],
 });

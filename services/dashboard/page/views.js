@@ -8,7 +8,7 @@ import { asof, empty } from "./freshness.js";
 import { called, card, link, node, now, opened, periods, sortable, table, tabsOf, title, to, wholeOf }
 	from "./parts.js";
 import { goal, plan } from "./plan.js";
-import { ask, askOrNull, path, shows, withoutPay } from "./source.js";
+import { ask, askOrNull, path, shows, uses, withoutPay } from "./source.js";
 import { colon, comma, word } from "./words.js";
 
 const SUMS = ["orders", "order_amount", "signed_amount", "collected", "refunded", "commission"];
@@ -148,7 +148,12 @@ function inRoles(roles) {
 		...sums(["orders", "order_amount", "signed_amount", "collected"])], rows)] : [];
 }
 
-const withLeads = (answer) => ({ ...answer?.figures, ...answer?.leads });
+// With the average of the marks in place of their sum, which tells nobody anything.
+function withLeads(answer) {
+	const { marks, ...all } = { ...answer?.figures, ...answer?.leads };
+	return all.answers ? { ...all, satisfaction: f.share(marks, all.answers) } : all;
+}
+
 const named = (figures) => Object.keys(figures).filter((name) => !name.endsWith("_at"));
 
 // Each figure of the period.
@@ -164,16 +169,15 @@ async function compared(kind, id, period, other) {
 		head: part.days ? f.span(part.from, part.through) : f.periodName(part.period) });
 	return table(word("sameLength"), [{ head: word("figures"), cell: (name) => word(name) }, column(answer.period, here),
 		column(answer.with, there), { head: word("change"), number: true, cell: (name) => (answer.period.days
-			&& f.against(name, here[name] ?? 0, there[name]).text) || "\u2013" }], named({ ...here, ...there }));
+			&& f.against(name, here[name] ?? (name === "satisfaction" ? undefined : 0), there[name]).text)
+			|| "\u2013" }], named({ ...here, ...there }));
 }
-
-// Whether a period has ended.
-const hasEnded = (period) => f.isOver(f.dayBefore(f.begins(f.away(period, 1)), 1));
 
 // Money against plan of a period that is no month.
 async function whole(kind, id, period, figures) {
 	return plan(period, figures.collected, goal(await targetsOf(kind, id, period), period),
-		withoutPay(["refunded", "commission"]).map((name) => [word(name), f.figure(name, figures[name])]), hasEnded(period));
+		withoutPay(["refunded", "commission"]).map((name) => [word(name), f.figure(name, figures[name])]),
+		f.hasEnded(period));
 }
 
 export async function scope(kind, id, period, other = "") {
@@ -194,7 +198,7 @@ export async function scope(kind, id, period, other = "") {
 			kind === "campaign" ? (await import("./costs.js")).campaign(id, period, answer.leads) : null,
 			month ? standing(kind, id, period, today, targetsOf(kind, id, ...(today ? [] : [period])),
 				today ? worst(live.alerts, kind, id) : null) : whole(kind, id, period, figures)]),
-		kind === "company" && shows().pay && month && hasEnded(period) ? node("p", {}, link(`${word("payroll")} ${
+		kind === "company" && shows().pay && month && f.hasEnded(period) ? node("p", {}, link(`${word("payroll")} ${
 			f.monthName(period)}`, "payroll", period)) : null,
 		other ? null : inRoles(answer.roles),
 		other ? null : allFigures(figures, period),
@@ -238,7 +242,8 @@ export async function board(measure = "collected", kind = "company", id = "all",
 		...(one ? [one] : [])))) : null,
 	node("div", { class: "tabs" }, ["all", "teams"].map((who) => tab(word(who === "all"
 		? "people" : "teams"), kind === "company" && id === who, measure, "company", who, period, ...same)),
-	f.isMonth(period) && shows().pay ? node("a", { href: to("contests", period) }, word("contests")) : null)];
+	f.isMonth(period) && shows().pay ? node("a", { href: to("contests", period) }, word("contests")) : null,
+	uses("scores") && shows().company ? node("a", { href: to("scorecards") }, word("scorecards")) : null)];
 	const head = [title(`${word("boards")}${colon()}${word(measure)} ${period}`),
 		period ? periods(period, (one) => to("board", measure, kind, id, one, ...same), true) : null, ...tabs];
 	if (!period)

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// Partners: what they owe against their limits, their terms, and which rules they break; side by side,
+// and one partner's account with its overdue orders and its scores.
+import * as f from "./format.js";
+import { asof } from "./freshness.js";
+import { PAGE, further, numbers, tabs } from "./lists.js";
+import { overdueOf, total } from "./overdue.js";
+import { called, link, node, now, sortable, tabsOf, title, wholeOf } from "./parts.js";
+import { scoresOf } from "./scores.js";
+import { ask, path } from "./source.js";
+import { aside, colon, comma, teach, word } from "./words.js";
+
+export const NEAR = 800000; // of a limit: from there on tally-balances warns
+
+const used = (ppm, row) => node("span", { class: row.owed > row.credit_limit ? "warn" : ppm >= NEAR ? "soon" : null },
+	f.percent(ppm));
+
+const contract = (row) => (row.in_force === undefined ? "" : !row.in_force ? node("span", { class: "warn" },
+	word("notInForce")) : row.valid_to ? word("runsUntil", f.instant(row.valid_to)) : word("openEnded"));
+
+export const breaks = (row) => Object.keys(row.breaches ?? {}).length > 0;
+
+// In words, as a link to their alerts.
+const breaches = (row) => (breaks(row) ? link(Object.entries(row.breaches).map(([name, many]) =>
+	word(`breach_${name}`) + (many > 1 ? aside(f.count(many)) : "")).join(comma()), "alerts", "partner", row.id) : "");
+
+const COLUMNS = {
+	owed: () => numbers("owed", (row) => row.owed, f.money),
+	limit: () => numbers("creditLimit", (row) => row.credit_limit, f.money),
+	used: () => numbers("limitUsed", (row) => row.used_ppm, used),
+	overdue: () => numbers("overdue", (row) => row.overdue, f.money),
+	days: () => numbers("daysOverdue", (row) => row.overdue_days),
+	breaches: () => ({ head: word("breaches"), optional: true, cell: breaches }),
+	terms: () => numbers("creditDays", (row) => row.credit_days),
+	contract: () => ({ head: word("partnerContract"), time: true, optional: true, cell: contract }),
+};
+
+export const partnerTable = (key, caption, rows, names = Object.keys(COLUMNS), whole = null) => sortable(key, caption, [
+	{ head: word("partner"), sort: (row) => row.name ?? row.id,
+		cell: (row) => link(called(row.id, row.name), "account", row.id) },
+	...names.map((name) => COLUMNS[name]())], rows, whole);
+
+export const notAll = (answer) => (answer.complete ? null : node("p", { class: "warn" }, word("notAllTroubles")));
+
+export async function accounts(from = "1") {
+	const where = path("partners");
+	const [answer] = await Promise.all([ask(`${where}?from=${Number(from)}&count=${PAGE}`), now()]);
+	return [title(word("accounts")), tabs("accounts"), notAll(answer), answer.rows.length
+		? partnerTable("accounts", word("accountsAre"), answer.rows, undefined, wholeOf(answer, where))
+		: node("p", {}, word("noPartners")), further(answer, "accounts"), asof(answer)].flat();
+}
+
+// ---- one partner ----
+
+const facts = (pairs) => node("dl", { class: "all" }, pairs.filter(([, value]) => value).map(([name, value]) =>
+	node("div", {}, node("dt", {}, word(name)), node("dd", {}, value))));
+
+function standing(one) {
+	if (one.owed === undefined)
+		return node("p", {}, word(one.credit_limit ? "notCounted" : "noAccount"));
+	return node("section", { class: "plan" }, node("div", {}, node("h2", {}, word("owed")),
+		node("p", { class: "big" }, f.money(one.owed), node("small", {}, ` ${f.unit()}`)),
+		one.credit_limit ? node("p", { class: "of" }, node("b", {}, used(one.used_ppm, one)), " ",
+			word(one.owed > one.credit_limit ? "overLimit" : "underLimit", f.money(one.credit_limit),
+				f.money(Math.abs(one.credit_limit - one.owed)))) : null));
+}
+
+export async function account(id) {
+	const [one, [late, orders], [, scores]] = await Promise.all([ask(path("partners", id)), overdueOf("partner", id),
+		scoresOf("partner", id)]);
+	const regions = one.regions.map((region) => region.name ?? region.id).join(comma()) || word("everywhere");
+	return [title([`${word("partner")} `, ...called(id, one.name), `${colon()}${word("account")}`]),
+		tabsOf("partner", id, "", "account", one.paid), standing(one),
+		breaks(one) ? node("p", {}, node("b", {}, `${word("breaches")}${colon()}`), breaches(one)) : null,
+		one.in_force === undefined ? null : [node("h2", {}, word("terms")), facts([["partnerContract", contract(one)],
+			["regions", one.in_force && regions], ["creditLimit", one.credit_limit && f.money(one.credit_limit)],
+			["creditDays", one.credit_days?.toString()], ["reconciled", one.counted && f.instant(one.counted)]])],
+		node("h2", {}, word("overdue")), total(late), orders,
+		scores.length ? [node("h2", {}, word("scores")), scores] : null, asof(one)].flat(2);
+}
+
+teach({
+	accountsAre: ["Partners that need attention come first", "需要关注的合作伙伴排在前面"],
+	noPartners: ["There are no partners yet.", "暂无合作伙伴。"],
+	notAllTroubles: ["There are too many partners, alerts or overdue orders to count all of them here.",
+		"合作伙伴、告警或逾期订单过多，此处未能全部统计。"],
+	owed: ["Owes", "欠款"],
+	creditLimit: ["Credit limit", "授信额度"],
+	limitUsed: ["Limit used", "额度使用率"],
+	creditDays: ["Days to pay", "账期（天）"],
+	underLimit: ["of the limit of {0}; {1} is left.", "（额度 {0}，剩余 {1}）"],
+	overLimit: ["of the limit of {0}; {1} over.", "（额度 {0}，超出 {1}）"],
+	noAccount: ["No account is kept: this partner has no credit limit.", "该合作伙伴没有授信额度，未建立往来账户。"],
+	notCounted: ["Its account begins with the first count of what it owes.", "上报首次对账余额后，往来账户开始记账。"],
+	reconciled: ["Last reconciled", "最近对账"],
+	terms: ["Terms", "合作条款"],
+	partnerContract: ["Contract", "合同"],
+	notInForce: ["not in force", "不在有效期内"],
+	runsUntil: ["until {0}", "至 {0}"],
+	openEnded: ["open-ended", "长期有效"],
+	regions: ["Regions", "授权区域"],
+	everywhere: ["all", "不限"],
+	breaches: ["Breaches", "违规情况"],
+	breach_price: ["below the price floor", "低于最低限价"],
+	breach_region: ["outside its regions", "跨区域销售"],
+	breach_term: ["without a contract in force", "合同有效期外销售"],
+});
