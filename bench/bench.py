@@ -32,6 +32,7 @@ import job  # noqa: E402
 import check  # noqa: E402
 import contacts  # noqa: E402
 import deadlines  # noqa: E402
+import features  # noqa: E402
 import months  # noqa: E402
 import recalculated  # noqa: E402
 import steady  # noqa: E402
@@ -299,10 +300,17 @@ class Bench:
             self.options.events)
         say(f"{name}: {self.figures[name]}")
 
+    def features(self, name: str) -> None:
+        """What bands, overlays, bounds and customers cost those who use them."""
+        self.figures[name] = features.Features(
+            self.empty_place, self.scratch, Ladder(self.options.events // 2)).run(
+                self.options.turns)
+        say(f"{name}: {self.figures[name]}")
+
     def months(self, name: str) -> None:
-        """What bands cost a payment, and how long it takes to close a month."""
-        self.figures[name] = months.Months(self.empty_place, self.scratch, self.ladder).run(
-            self.options.events // 10, 3)
+        """How long it takes to close a month."""
+        self.figures[name] = months.Months(self.empty_place, self.scratch, self.ladder).close(
+            self.options.events // 10)
         say(f"{name}: {self.figures[name]}")
 
     def recalculate(self, name: str) -> None:
@@ -320,6 +328,7 @@ RUNS: dict[str, Callable[[Bench, str], None]] = {
     "large": lambda bench, name: bench.large(name),
     "leads": lambda bench, name: bench.leads(name),
     "contacts": lambda bench, name: bench.contacts(name),
+    "features": lambda bench, name: bench.features(name),
     "months": lambda bench, name: bench.months(name),
     "recalculate": lambda bench, name: bench.recalculate(name),
 }
@@ -361,7 +370,8 @@ def table(figures: dict[str, dict], events: int) -> str:
     lines += sweep.lines(figures["sweep"])
     return "\n".join(lines + steady_lines(figures["steady"])
                      + large_lines(figures["large"]) + deadlines.lines(figures["leads"])
-                     + contacts.lines(figures["contacts"]) + months.lines(figures["months"])
+                     + contacts.lines(figures["contacts"]) + features.lines(figures["features"])
+                     + months.lines(figures["months"])
                      + recalculated.lines(figures["recalculate"]))
 
 

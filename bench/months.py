@@ -1,20 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What a monthly band costs a payment, and how long it takes to close a month of many people.
+"""How long it takes to close a month of many people.
 
-The band: the ladder's backlog under a plan of rows, and under one that pays the same rates by a
-component with bands and a monthly window, in turn; what counts is the workers' CPU time. The month:
-everybody has sold something in it, contests rank them all, and other events keep coming.
+Everybody has sold something in it, contests rank them all, and other events keep coming.
 
-usage: months.py [--people 100000] [--events 200000] [--pairs 3] [--only band|close]
-       on a broker and a Redis of its own
+usage: months.py [--people 100000] [--events 200000]     on a broker and a Redis of its own
 """
 from __future__ import annotations
 
 import argparse
 import json
 import shutil
-import statistics
 import tempfile
 import time
 from pathlib import Path
@@ -32,24 +28,11 @@ from work import Ladder
 MONTH, DAY = "2025-12", "2025-12-10T08:00:00Z"  # before the ladder's events
 CONTESTS, TEAMS, RATE = 10, 1000, 1000
 MEASURES = ("collected", "order_amount", "commission", "net", "signed_amount")
-WORKERS = ("orders", "commissions", "scoreboard")
 LEAD_S = 5
 WINDOW_S = 8  # without closing, to compare
 SETTLE_S = 1800
 
 NewPlace = Callable[[str], Place]  # empty topics, an empty Redis
-
-
-def with_band(records: list[dict]) -> list[dict]:
-    """The same rates from a component: half of it at first, all of it from 1,000.00 on."""
-    rows = [{"level": level, "bands": [{"from": 0, "rate_ppm": rate // 2},
-                                       {"from": 100_000, "rate_ppm": rate}]}
-            for level, rate in reference.RATE_PPM.items()]
-    plan = {"kind": "plan", "plan_id": "base", "version": 1,
-            "rows": [{"level": level, "rate_ppm": 0} for level in reference.RATE_PPM],
-            "components": [{"component_id": "personal", "on": "collected", "window": "month",
-                            "mode": "step_marginal", "rows": rows}]}
-    return [plan if record["kind"] == "plan" else record for record in records]
 
 
 def publish(place: Place, folder: Path, records: list[dict]) -> None:
@@ -62,32 +45,6 @@ def publish(place: Place, folder: Path, records: list[dict]) -> None:
 class Months:
     def __init__(self, new_place: NewPlace, folder: Path, ladder: Ladder) -> None:
         self.new_place, self.folder, self.ladder = new_place, folder, ladder
-
-    # ---- the band ------------------------------------------------------------------------
-
-    def backlog(self, name: str, records: list[dict]) -> float:
-        """CPU seconds of the workers for a million events."""
-        place = self.new_place(name)
-        publish(place, self.folder, records)
-        job.produce(place, self.ladder.events_file)
-        fleet = Fleet(place, self.folder / "logs" / name)
-        fleet.members = [worker for worker in fleet.members if worker.name in WORKERS]
-        with fleet:
-            for worker in WORKERS:
-                tallyctl(place, "lag", "--wait", "--timeout", str(SETTLE_S), "--worker", worker,
-                         timeout_s=SETTLE_S + 10)
-            return sum(cpu_s(worker.pid) for worker in fleet.members
-                       ) / self.ladder.count * job.MILLION
-
-    def band(self, pairs: int) -> dict[str, float]:
-        rows = reference.records(self.ladder.people)
-        found = [(self.backlog(f"rows{pair}", rows), self.backlog(f"band{pair}", with_band(rows)))
-                 for pair in range(pairs)]
-        return {"rows": statistics.median(one for one, _ in found),
-                "band": statistics.median(one for _, one in found),
-                "more": statistics.median(band / rows for rows, band in found) - 1}
-
-    # ---- the month -----------------------------------------------------------------------
 
     def company(self, people: int) -> list[dict]:
         records = reference.records(self.ladder.people)
@@ -147,30 +104,19 @@ class Months:
                 "cpu_s": window.cpu_s, "latency": steady.latency([window]),
                 "before": steady.latency([quiet])}
 
-    def run(self, people: int, pairs: int) -> dict[str, dict]:
-        return {"band": dict(self.band(pairs)), "close": self.close(people)}
 
-
-def lines(found: dict[str, dict]) -> list[str]:
-    words = []
-    if band := found.get("band"):
-        words.append(f"a plan with a monthly band: {band['more']:+.1%} CPU of the workers a "
-                     f"million events ({band['band']:.1f} s instead of {band['rows']:.1f})")
-    if close := found.get("close"):
-        latency = close["latency"]
-        words.append(f"a month of {close['people']:,} people and {close['contests']} contests is "
-                     f"closed in {close['seconds']:.1f} s; meanwhile a commission takes p50 "
-                     f"{latency['p50_ms']} ms, p99 {latency['p99_ms']} ms at {RATE:,} events/s "
-                     f"(before: {close['before']['p50_ms']} and {close['before']['p99_ms']} ms)")
-    return words
+def lines(close: dict[str, Any]) -> list[str]:
+    latency = close["latency"]
+    return [f"a month of {close['people']:,} people and {close['contests']} contests is "
+            f"closed in {close['seconds']:.1f} s; meanwhile a commission takes p50 "
+            f"{latency['p50_ms']} ms, p99 {latency['p99_ms']} ms at {RATE:,} events/s "
+            f"(before: {close['before']['p50_ms']} and {close['before']['p99_ms']} ms)"]
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="bench/months.py")
     parser.add_argument("--people", type=int, default=100_000)
     parser.add_argument("--events", type=int, default=200_000)
-    parser.add_argument("--pairs", type=int, default=3)
-    parser.add_argument("--only", choices=("band", "close"))
     options = parser.parse_args()
     scratch = Path(tempfile.mkdtemp(prefix="tally-months-"))
     broker, redis = Broker(scratch / "broker"), RedisServer(scratch / "redis")
@@ -183,12 +129,7 @@ def main() -> int:
     try:
         broker.start()
         redis.start()
-        months = Months(new_place, scratch, Ladder(options.events))
-        found: dict[str, dict] = {}
-        if options.only != "close":
-            found["band"] = dict(months.band(options.pairs))
-        if options.only != "band":
-            found["close"] = months.close(options.people)
+        found = Months(new_place, scratch, Ladder(options.events)).close(options.people)
         print(json.dumps(found), *lines(found), sep="\n")
     finally:
         redis.stop()
