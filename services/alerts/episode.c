@@ -30,8 +30,8 @@ static const struct {
 
 /*
  * These names came after people could choose their own, so they are not reserved. An amount goes up
- * and down with every order: nobody is to hear of what is mended within minutes. Of the other alerts
- * of docs/contract/balances.md there is nothing to know here: they fire at once.
+ * and down with every order: nobody is to hear of what is mended within minutes. The other alerts
+ * of docs/contract/balances.md fire at once, as any does.
  */
 static const struct str patient[] = { STR_INIT("stock_level"), STR_INIT("credit_limit"),
 	                              STR_INIT("order_overdue") };
