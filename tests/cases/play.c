@@ -357,6 +357,8 @@ static struct rc play_event(struct player *p, const struct script_line *line)
 		fill_request(&data, id);
 	if (strcmp(p->worker->topic, "credits") == 0)
 		set_text(&data, "payee_id", entity);
+	if (strcmp(p->worker->topic, "balances") == 0)
+		set_text(&data, "balance_id", entity);
 	if (strcmp(p->worker->topic, "signals") == 0)
 		fill_alert(&data, entity, str_eq(type, STR("signal.changed")));
 	if (!source.ptr)

@@ -451,24 +451,36 @@ static void tables_are_sound(void **state)
 	}
 }
 
+static const struct field *field_of(const struct record_type *type, const char *name)
+{
+	unsigned i = 0;
+
+	while (i + 1 < type->field_count && !str_eq_c(type->fields[i].name, name))
+		i++;
+	assert_str(type->fields[i].name, name);
+	return &type->fields[i];
+}
+
 static void the_limits_are_those_of_the_code(void **state)
 {
-	const struct field *order = order_created_type.fields;
+	const struct record_type *order = &order_created_type;
 
 	(void)state;
-	assert_str(order[0].name, "order_id");
-	assert_int_equal(order[0].max, LIMIT_ID_BYTES);
-	assert_str(order[7].name, "splits");
-	assert_int_equal(order[7].max, LIMIT_SPLITS);
-	assert_int_equal(order[7].type->fields[1].max, LIMIT_SPLIT_WEIGHT);
-	assert_int_equal(order[8].max, LIMIT_OVERLAYS);
-	assert_int_equal(order[9].max, LIMIT_LINES);
-	assert_int_equal(order[10].max, LIMIT_AMOUNT);
-	assert_int_equal(order_cancelled_type.fields[1].max, LIMIT_TEXT_BYTES);
-	assert_int_equal(order_internal_type.fields[1].max,
+	assert_int_equal(field_of(order, "order_id")->max, LIMIT_ID_BYTES);
+	assert_int_equal(field_of(order, "splits")->max, LIMIT_SPLITS);
+	assert_int_equal(field_of(field_of(order, "splits")->type, "weight")->max,
+	                 LIMIT_SPLIT_WEIGHT);
+	assert_int_equal(field_of(order, "overlays")->max, LIMIT_OVERLAYS);
+	assert_int_equal(field_of(order, "lines")->max, LIMIT_LINES);
+	assert_int_equal(field_of(order, "amount")->max, LIMIT_AMOUNT);
+	assert_int_equal(field_of(&order_cancelled_type, "reason")->max, LIMIT_TEXT_BYTES);
+	assert_int_equal(field_of(&order_internal_type, "ids")->max,
 	                 2 * (2 * LIMIT_ORDER_EVENTS + 2 * LIMIT_ORDER_HELD));
-	assert_str(order_internal_type.fields[6].name, "held");
-	assert_int_equal(order_internal_type.fields[6].max, LIMIT_ORDER_HELD);
+	assert_int_equal(field_of(&order_internal_type, "held")->max, LIMIT_ORDER_HELD);
+	assert_int_equal(field_of(&balance_counted_type, "amount")->max, LIMIT_AMOUNT);
+	assert_int_equal(field_of(&balance_internal_type, "changes")->max,
+	                 2 * LIMIT_BALANCE_CHANGES);
+	assert_int_equal(field_of(&balance_internal_type, "ids")->max, 2 * LIMIT_BALANCE_EVENTS);
 }
 
 static void files_that_refer_share_the_struct(void **state)
