@@ -35,7 +35,7 @@ ELSEWHERE = {"order_missing": "tests/cases/orders/waiting.case",  # takes 30 day
              "opening_missing": "tests/cases/leads/events.case",
              "customer_limit": "tests/cases/test_leads.c",
              "month_limit": "tests/cases/test_months.c",
-             "count_late": "tests/cases/balances/counts.case",
+             "count_late": "tests/cases/test_balances.c",
              "over_payment": "tests/cases/orders/refused.case",  # before logic version 3
              "alert_unknown": "tests/cases/alerts/outside.case"}
 UNUSED = {"order_archived"}  # nothing archives orders yet
