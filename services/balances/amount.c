@@ -10,7 +10,6 @@
 #include "common/base/limits.h"
 #include "common/domain/money.h"
 #include "services/balances/balance.h"
-#include "services/fold.h"
 
 /* In the record a list of integers, which is written much faster than one of objects. */
 struct change_at {
@@ -76,13 +75,22 @@ bool amount_can_change(const struct balance *balance, int64_t amount)
 	return !balance->has_amount || money_add(balance->amount, amount, &sum);
 }
 
-static int by_time(const void *a, const void *b)
+/* By time, then amount. The shards of orders are not in step, so it may be far from the end. */
+static uint32_t place_for(const struct balance *balance, struct change_at change)
 {
-	const struct change_at *x = a, *y = b;
+	uint32_t low = 0, high = changes_in(balance);
 
-	if (x->time_ms != y->time_ms)
-		return x->time_ms < y->time_ms ? -1 : 1;
-	return (x->amount > y->amount) - (x->amount < y->amount);
+	while (low < high) {
+		uint32_t middle = low + (high - low) / 2;
+		const struct change_at *there = &changes_of(balance)[middle];
+
+		if (there->time_ms < change.time_ms ||
+		    (there->time_ms == change.time_ms && there->amount <= change.amount))
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
 }
 
 static void forget_earliest(struct balance *balance)
@@ -99,14 +107,16 @@ static void forget_earliest(struct balance *balance)
 void amount_change(const struct folding *f, int64_t time_ms, int64_t amount)
 {
 	struct balance *balance = f->balance;
+	struct change_at change = { time_ms, amount }, *place;
+	uint32_t at = place_for(balance, change), later = changes_in(balance) - at;
 
 	if (balance->has_amount)
 		balance->amount += amount;
-	*VIEW_PUSH(f->view, 0, &balance->internal.changes) = time_ms;
-	*VIEW_PUSH(f->view, 0, &balance->internal.changes) = amount;
-	list_settle_last(
-		&(struct list){ .items = changes_of(balance), .count = changes_in(balance) },
-		sizeof(struct change_at), by_time);
+	VIEW_PUSH(f->view, 0, &balance->internal.changes);
+	VIEW_PUSH(f->view, 0, &balance->internal.changes);
+	place = &changes_of(balance)[at];
+	memmove(place + 1, place, later * sizeof(*place));
+	*place = change;
 	if (changes_in(balance) > LIMIT_BALANCE_CHANGES)
 		forget_earliest(balance);
 }
