@@ -27,6 +27,23 @@ void *view_at(struct view *v, unsigned n)
 	return v->cells[n]->record;
 }
 
+static bool ends_with_parts(struct str id, const struct str *parts, size_t count)
+{
+	while (count > 0 && str_ends(id, parts[count - 1]))
+		id.len -= parts[--count].len;
+	return count == 0;
+}
+
+unsigned view_find(const struct view *v, const struct entity *entity, const struct str *parts,
+                   size_t count)
+{
+	for (unsigned n = 0;; n++) {
+		must(n < v->count);
+		if (v->cells[n]->entity == entity && ends_with_parts(v->cells[n]->id, parts, count))
+			return n;
+	}
+}
+
 bool view_exists(const struct view *v, unsigned n)
 {
 	must(n < v->count);
@@ -36,7 +53,8 @@ bool view_exists(const struct view *v, unsigned n)
 void view_leave(struct view *v, unsigned n)
 {
 	must(n < v->count && n < 64);
-	v->left |= UINT64_C(1) << n;
+	for (unsigned i = 0; i < v->count && i < 64; i++)
+		v->left |= (uint64_t)(v->cells[i] == v->cells[n]) << i;
 }
 
 struct str view_keep(struct view *v, unsigned n, struct str text)

@@ -85,9 +85,14 @@ void reads_later(struct reads *);
 /* What a fold sees of the entities its event named: index n is the n-th reads_add(). */
 struct view;
 void *view_at(struct view *, unsigned n);
+/* The index by name, where it differs from event to event: of the first entity of this kind whose
+ * id ends with these parts (none: any). It must have been named. */
+unsigned view_find(const struct view *, const struct entity *, const struct str *parts,
+                   size_t count);
 /* Was it ever stored (or changed by an earlier event)? A new one is all zeros. */
 bool view_exists(const struct view *, unsigned n);
-/* The event is applied but this entity stays as it is: it is not written for it. */
+/* The event is applied but this entity stays as it is: it is not written for it, however
+ * often it was named. */
 void view_leave(struct view *, unsigned n);
 /* A copy of the text that lives as long as the entity. */
 struct str view_keep(struct view *, unsigned n, struct str);

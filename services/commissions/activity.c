@@ -55,7 +55,7 @@ static struct calendar calendar_of_activity(const struct reference *ref, struct 
 	const struct counted what = counted_of(terms, activity);
 	const struct plan_defined *plan = reference_plan(ref, terms->plan_id, terms->plan_version);
 
-	return calendar_of(ref, terms->day, cause_day, earnings_windows(plan, &what), ACTIVITY + 1);
+	return calendar_of(ref, terms->day, cause_day, earnings_windows(plan, &what));
 }
 
 static void pay_activity(struct paying *p, const struct paid_activity *terms,

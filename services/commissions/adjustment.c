@@ -32,7 +32,7 @@ static struct calendar calendar_of_adjustment(const struct event *event,
                                               const struct reference *ref, int32_t *day)
 {
 	*day = zone_day(reference_zone(ref, event->time_ms), event->time_ms);
-	return calendar_of(ref, *day, *day, 0, 1);
+	return calendar_of(ref, *day, *day, 0);
 }
 
 void reads_adjustment(const struct event *event, struct reads *reads)

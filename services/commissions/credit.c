@@ -77,7 +77,7 @@ static struct calendar calendar_of_credit(const struct credit *credit, const str
 	if (rules_of(ref)->components)
 		return calendar_of(ref, earned_day,
 		                   credit->has_corrected_day ? credit->corrected_day : credit->day,
-		                   windows, 0);
+		                   windows);
 	calendar.own.earned = calendar.own.posted = period_of(PERIOD_MONTH, credit->day);
 	return calendar;
 }

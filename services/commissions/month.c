@@ -44,17 +44,13 @@ static struct months months_of_end(const struct reference *ref, enum window wind
 }
 
 struct calendar calendar_of(const struct reference *ref, int32_t earned_day, int32_t cause_day,
-                            unsigned windows, unsigned first)
+                            unsigned windows)
 {
 	struct calendar c = { .own = months_of(ref, earned_day, cause_day), .windows = windows };
 
-	c.own.first = first;
-	for (unsigned w = WINDOW_QUARTER; w < WINDOWS; w++) {
-		if (!(windows >> w & 1))
-			continue;
-		c.ends[w] = months_of_end(ref, w, earned_day, cause_day);
-		c.ends[w].first = first += MONTHS_RECORDS;
-	}
+	for (unsigned w = WINDOW_QUARTER; w < WINDOWS; w++)
+		if (windows >> w & 1)
+			c.ends[w] = months_of_end(ref, w, earned_day, cause_day);
 	return c;
 }
 
@@ -84,9 +80,22 @@ void calendar_read(struct reads *reads, struct str payee_id, const struct calend
 
 /* ---- sums -------------------------------------------------------------------- */
 
+unsigned paying_find(const struct paying *p, const struct entity *entity,
+                     const struct period_name *month)
+{
+	struct str name = period_str(month);
+
+	return view_find(p->view, entity, &name, 1);
+}
+
+struct totals *paying_totals(const struct paying *p, const struct period_name *month)
+{
+	return view_at(p->view, paying_find(p, &totals_entity, month));
+}
+
 struct pay *paying_pay(const struct paying *p, const struct months *months)
 {
-	return view_at(p->view, months->first + PAY);
+	return view_at(p->view, paying_find(p, &pay_entity, &months->posted));
 }
 
 bool pay_add(struct pay *pay, int64_t amount_minor, bool back)
@@ -107,8 +116,8 @@ bool pay_add(struct pay *pay, int64_t amount_minor, bool back)
 /* One event adds a line for each component, and one for the plan's rows. */
 static bool months_have_room(const struct paying *p, const struct months *months)
 {
-	const struct totals *posted = view_at(p->view, months->first + TOTALS_POSTED);
-	const struct totals *earned = view_at(p->view, months->first + TOTALS_EARNED);
+	const struct totals *posted = paying_totals(p, &months->posted);
+	const struct totals *earned = paying_totals(p, &months->earned);
 
 	for (uint32_t i = 0; i < earned->windows.count; i++)
 		if (earned->windows.items[i].parts.count >= LIMIT_MONTH_LINES)
@@ -138,7 +147,7 @@ static int compare_line(const struct totals_posted *line, struct str component_i
 static struct totals_posted *line_of(struct paying *p, const struct months *months,
                                      struct str component_id)
 {
-	unsigned n = months->first + TOTALS_POSTED;
+	unsigned n = paying_find(p, &totals_entity, &months->posted);
 	struct str month = period_str(&months->earned);
 	struct totals_posted_list *lines = &((struct totals *)view_at(p->view, n))->posted;
 	uint32_t at = lines->count;
@@ -171,7 +180,7 @@ void paying_post(struct paying *p, const struct months *months, struct str compo
 	line->amount_minor += amount_minor;
 	if (line->amount_minor != 0)
 		return;
-	lines = &((struct totals *)view_at(p->view, months->first + TOTALS_POSTED))->posted;
+	lines = &paying_totals(p, &months->posted)->posted;
 	lines->count--;
 	memmove(line, line + 1, (size_t)(lines->items + lines->count - line) * sizeof(*line));
 	if (lines->count == 0)

@@ -32,12 +32,8 @@ const struct rules *rules_of(const struct reference *);
 
 struct months {
 	struct period_name earned, posted;
-	bool apart;     /* the earned one was closed, or nothing ever was */
-	unsigned first; /* where their records stand in the view */
+	bool apart; /* the earned one was closed, or nothing ever was */
 };
-
-/* The records from `first` on. */
-enum { PAY, TOTALS_POSTED, TOTALS_EARNED, MONTHS_RECORDS };
 
 /* Where something is earned: in its own month, and at the end of the quarter and the year. */
 struct calendar {
@@ -50,7 +46,7 @@ struct calendar {
 struct months months_of(const struct reference *, int32_t earned_day, int32_t cause_day);
 /* windows: the quarters and years that what is counted can lie in (earnings_windows()). */
 struct calendar calendar_of(const struct reference *, int32_t earned_day, int32_t cause_day,
-                            unsigned windows, unsigned first);
+                            unsigned windows);
 void calendar_read(struct reads *, struct str payee_id, const struct calendar *, bool totals);
 /* "<payee>:<month>" */
 struct str month_id(struct arena *, struct str payee_id, struct str month);
@@ -75,6 +71,9 @@ struct str paying_currency(const struct reference *, int64_t at_ms);
 
 /* back: it counts as clawed back, whatever its sign. False: a sum would not fit. */
 bool pay_add(struct pay *, int64_t amount_minor, bool back);
+/* Where the payee's pay or totals of this month are in the view. */
+unsigned paying_find(const struct paying *, const struct entity *, const struct period_name *month);
+struct totals *paying_totals(const struct paying *, const struct period_name *month);
 struct pay *paying_pay(const struct paying *, const struct months *);
 /* Have the months' documents room for what one event can add? */
 bool paying_has_room(const struct paying *);
@@ -105,9 +104,9 @@ bool window_try(const struct paying *, struct window_change *);
 void window_apply(struct paying *, const struct window_change *);
 void window_undo(struct paying *, const struct window_change *);
 /* Posts what changed targets change in windows that end with the month, and in those that are paid
- * monthly. The view has the month's records, and from `ends` on the totals of the months in which
- * its quarter and year end. False: nothing was changed. */
-bool windows_close(struct paying *, int32_t first_day, unsigned ends);
+ * monthly. The view has the month's records, and the totals of the months in which its quarter and
+ * year end. False: nothing was changed. */
+bool windows_close(struct paying *, int32_t first_day);
 
 /* ---- what a plan's components pay (earning.c) --------------------------------- */
 

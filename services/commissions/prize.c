@@ -13,7 +13,7 @@ static bool calendar_of_prize(const struct bonus *bonus, const struct reference 
 	if (!period_next_day(bonus->period, day))
 		return false;
 	(*day)--;
-	*calendar = calendar_of(ref, *day, *day, 0, 0);
+	*calendar = calendar_of(ref, *day, *day, 0);
 	return true;
 }
 

@@ -10,10 +10,6 @@
 #include "common/domain/money.h"
 #include "services/commissions/paying.h"
 
-/* In the view behind the month's own records. The totals are those of the months in which its
- * quarter and year end: windows that are paid monthly stand there. */
-enum { MONTH_BEFORE = MONTHS_RECORDS, ENDS };
-
 /* Plans with windows longer than a month came with logic version 3. */
 static bool has_ends(const struct reference *ref)
 {
@@ -50,6 +46,7 @@ void reads_close(const struct event *event, struct reads *reads)
 	read_month(reads, &pay_entity, close->payee_id, day - 1);
 	if (!has_ends(reads_reference(reads)))
 		return;
+	/* Windows that are paid monthly are kept in their last months. */
 	read_month(reads, &totals_entity, close->payee_id, period_end(PERIOD_QUARTER, day) - 1);
 	read_month(reads, &totals_entity, close->payee_id, period_end(PERIOD_YEAR, day) - 1);
 }
@@ -162,14 +159,15 @@ static struct verdict make_statement(const struct paying *p, int32_t first_day,
                                      struct statement_issued *statement)
 {
 	const struct pay *pay = paying_pay(p, &p->calendar.own);
-	const struct pay *before = view_at(p->view, MONTH_BEFORE);
+	struct period_name month_before = period_of(PERIOD_MONTH, first_day - 1);
+	const struct pay *before = view_at(p->view, paying_find(p, &pay_entity, &month_before));
 	int64_t due_minor;
 
 	statement->payable_minor = pay->payable_minor;
 	statement->brought_minor = before->carried_minor;
 	if (!money_add(statement->payable_minor, statement->brought_minor, &due_minor))
 		return REJECT(REASON_BAD_MONEY, "");
-	list_lines(statement, view_at(p->view, TOTALS_POSTED), effects_arena(p->out));
+	list_lines(statement, paying_totals(p, &p->calendar.own.posted), effects_arena(p->out));
 	statement_settle(statement, statement_draw(p->ref, p->payee_id, first_day));
 	if (statement->lines.count == 0 && statement->brought_minor == 0 &&
 	    !statement->has_draw_minor)
@@ -195,7 +193,7 @@ struct verdict on_close(const struct event *event, struct view *view, const stru
 		return REJECT(REASON_BAD_FIELD, "/period");
 	p.calendar = calendar_of_close(first_day);
 	statement.currency = paying_currency(ref, event->broker_ms);
-	if (has_ends(ref) && statement.currency.ptr && windows_close(&p, first_day, ENDS))
+	if (has_ends(ref) && statement.currency.ptr && windows_close(&p, first_day))
 		effects_keep_changes(out);
 	verdict = make_statement(&p, first_day, &statement);
 	if (verdict.kind != VERDICT_APPLY)

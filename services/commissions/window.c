@@ -13,7 +13,7 @@
 
 static struct totals *totals_of(const struct paying *p, const struct months *months)
 {
-	return view_at(p->view, months->first + TOTALS_EARNED);
+	return paying_totals(p, &months->earned);
 }
 
 /* By component, and by period where it is longer than the month. */
@@ -232,7 +232,7 @@ bool window_try(const struct paying *p, struct window_change *change)
 static struct totals_window *window_get(struct paying *p, const struct months *months,
                                         const struct totals_window *like)
 {
-	unsigned n = months->first + TOTALS_EARNED;
+	unsigned n = paying_find(p, &totals_entity, &months->earned);
 	struct totals_window_list *windows = &totals_of(p, months)->windows;
 	uint32_t at = windows->count;
 
@@ -308,7 +308,7 @@ static void remove_empty(struct totals_window_list *windows, struct totals_windo
 static void change_window(struct paying *p, const struct window_change *change,
                           const struct totals_window *to, int64_t more_minor)
 {
-	unsigned n = change->months->first + TOTALS_EARNED;
+	unsigned n = paying_find(p, &totals_entity, &change->months->earned);
 	struct totals_window *window;
 
 	if (more_minor == 0 && change->to.due_minor == change->was.due_minor)
@@ -389,8 +389,10 @@ static bool close_window(struct paying *p, unsigned n, struct totals_window *win
 }
 
 /* period: only this one, as far as it is paid monthly; absent: all, as they end with the month. */
-static bool close_windows(struct paying *p, unsigned n, int32_t first_day, struct str period)
+static bool close_windows(struct paying *p, const struct period_name *kept_in, int32_t first_day,
+                          struct str period)
 {
+	unsigned n = paying_find(p, &totals_entity, kept_in);
 	struct totals_window_list *windows = &((struct totals *)view_at(p->view, n))->windows;
 	struct str month = period_str(&p->calendar.own.earned);
 	bool changed = false;
@@ -408,16 +410,17 @@ static bool close_windows(struct paying *p, unsigned n, int32_t first_day, struc
 	return changed;
 }
 
-bool windows_close(struct paying *p, int32_t first_day, unsigned ends)
+bool windows_close(struct paying *p, int32_t first_day)
 {
-	bool changed =
-		close_windows(p, p->calendar.own.first + TOTALS_EARNED, first_day, str_of(NULL, 0));
+	bool changed = close_windows(p, &p->calendar.own.earned, first_day, str_of(NULL, 0));
 
-	for (unsigned w = WINDOW_QUARTER; w < WINDOWS; w++, ends++) {
+	for (unsigned w = WINDOW_QUARTER; w < WINDOWS; w++) {
+		int32_t end = period_end(kind_of(w), first_day);
+		struct period_name last_month = period_of(PERIOD_MONTH, end - 1);
 		struct period_name period = period_of(kind_of(w), first_day);
 
-		if (period_end(kind_of(w), first_day) != period_end(PERIOD_MONTH, first_day))
-			changed |= close_windows(p, ends, first_day, period_str(&period));
+		if (end != period_end(PERIOD_MONTH, first_day))
+			changed |= close_windows(p, &last_month, first_day, period_str(&period));
 	}
 	return changed;
 }

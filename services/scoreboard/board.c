@@ -47,15 +47,14 @@ static void seat_add(struct seat_figures *seat, struct seat_figures *change)
 		seat->visits_valid_at = change->visits_valid_at;
 }
 
-/* They lie up to the record that the scope is judged by. */
 bool seats_add(const struct row *row, const struct reference *ref, struct view *view)
 {
 	struct seat_figures change = seat_change(row, ref);
 
-	for (unsigned n = row->first_seat; n < row->judge; n++)
+	for (unsigned n = row->first_seat; n < row->first_seat + row->seats; n++)
 		if (!seat_fits(view_at(view, n), &change))
 			return false;
-	for (unsigned n = row->first_seat; n < row->judge; n++)
+	for (unsigned n = row->first_seat; n < row->first_seat + row->seats; n++)
 		seat_add(view_at(view, n), &change);
 	return true;
 }

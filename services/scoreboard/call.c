@@ -39,6 +39,7 @@ bool ending_next(const struct reference *ref, int32_t month, struct ending *endi
 			ending->last_ms = zone_day_start(reference_zone(ref, INT64_MAX),
 			                                 ending->last_day + 1) -
 			                  1;
+			ending->period = period_of(ending->kind, ending->last_day);
 			return true;
 		}
 		ending->last_day = first - 1;
@@ -110,20 +111,20 @@ static struct unit unit_of(const struct reference *ref, struct str unit_id, int6
 }
 
 /* The figures that the contest compares: all of the caller's, or those of a role, or in a unit. */
-static void read_figures(const struct contest_defined *contest, const struct call *call,
-                         const struct ending *ending, struct reads *reads)
+static void name_figures(const struct contest_defined *contest, const struct call *call,
+                         const struct ending *ending, const struct reference *ref,
+                         struct naming *out)
 {
-	struct period_name period = period_of(ending->kind, ending->last_day);
 	struct unit unit;
 
 	if (!contest->unit_id.ptr) {
-		figures_read(family_of(contest->measure),
+		figures_name(family_of(contest->measure),
 		             &(struct scope){ contest->role, call->kind, call->id },
-		             period_str(&period), reads);
+		             period_str(&ending->period), out);
 		return;
 	}
-	unit = unit_of(reads_reference(reads), contest->unit_id, ending->last_ms);
-	seat_read(contest->role, call->id, &unit, period_str(&period), reads);
+	unit = unit_of(ref, contest->unit_id, ending->last_ms);
+	seat_name(contest->role, call->id, &unit, period_str(&ending->period), out);
 }
 
 /* ---- handing in ---------------------------------------------------------------------- */
@@ -149,10 +150,9 @@ static void hand_in(const struct contest_defined *contest, const struct call *ca
 		.visits_valid_at = contest->unit_id.ptr ? seat->visits_valid_at : 0,
 	};
 	const struct lead_figures *leads = contest->unit_id.ptr ? &in_unit : figures;
-	struct period_name period = period_of(ending->kind, ending->last_day);
 	struct call score = { .kind = call->kind,
 		              .id = call->id,
-		              .period = period_str(&period),
+		              .period = period_str(&ending->period),
 		              .run = call->run,
 		              .contest_id = contest->contest_id,
 		              .has_score = true };
@@ -169,8 +169,10 @@ static void hand_in(const struct contest_defined *contest, const struct call *ca
 }
 
 /* Closing changes no figure. */
-static const void *look_at(struct view *view, unsigned place)
+static const void *look_at(struct view *view, const struct naming *naming)
 {
+	unsigned place = view_find(view, naming->entity, naming->parts, naming->count);
+
 	view_leave(view, place);
 	return view_at(view, place);
 }
@@ -192,10 +194,13 @@ void call_reads(const struct event *event, struct reads *reads)
 		pool_read(call->id, month, reads);
 	while (ending_next(ref, month, &ending)) {
 		const struct contest_defined *contest;
+		struct naming naming;
 		unsigned place = 0;
 
-		while ((contest = next_contest(ref, call, &ending, &place)) != NULL)
-			read_figures(contest, call, &ending, reads);
+		while ((contest = next_contest(ref, call, &ending, &place)) != NULL) {
+			name_figures(contest, call, &ending, ref, &naming);
+			naming_read(&naming, reads);
+		}
 	}
 }
 
@@ -205,7 +210,8 @@ struct verdict on_call(const struct event *event, struct view *view, const struc
 	const struct call *call = event->data;
 	const struct contest_defined *contest;
 	struct ending ending = { 0 };
-	unsigned place, next = 0;
+	struct naming naming;
+	unsigned place;
 	int32_t month;
 
 	if (!closes_months(ref))
@@ -214,14 +220,14 @@ struct verdict on_call(const struct event *event, struct view *view, const struc
 		return contest_take(call, view);
 	if (!month_of_name(call->period, &month))
 		return REJECT(REASON_BAD_FIELD, "/period");
-	if (str_eq(call->kind, STR("team"))) {
+	if (str_eq(call->kind, STR("team")))
 		pool_decide(call, month, view, ref, out);
-		next = 2;
-	}
 	while (ending_next(ref, month, &ending)) {
 		place = 0;
-		while ((contest = next_contest(ref, call, &ending, &place)) != NULL)
-			hand_in(contest, call, &ending, look_at(view, next++), out);
+		while ((contest = next_contest(ref, call, &ending, &place)) != NULL) {
+			name_figures(contest, call, &ending, ref, &naming);
+			hand_in(contest, call, &ending, look_at(view, &naming), out);
+		}
 	}
 	return APPLY;
 }

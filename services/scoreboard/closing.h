@@ -36,6 +36,7 @@ struct ending {
 	enum period_kind kind;
 	int32_t last_day;
 	int64_t last_ms;
+	struct period_name period;
 };
 /* month: any day of it. */
 bool ending_next(const struct reference *, int32_t month, struct ending *);

@@ -46,9 +46,10 @@ static void keep_units(struct company_state *state, unsigned place, int64_t at_m
 	state->units.count = count;
 }
 
-void company_state_keep(const struct row *row, unsigned place, int64_t arrived_ms,
-                        struct view *view, const struct reference *ref)
+void company_state_keep(const struct row *row, int64_t arrived_ms, struct view *view,
+                        const struct reference *ref)
 {
+	unsigned place = view_find(view, &company_entity, NULL, 0);
 	struct company_state *state = view_at(view, place);
 	int32_t today = zone_day(reference_zone(ref, arrived_ms), arrived_ms);
 	bool later = !row->empty && row->m->day <= today &&

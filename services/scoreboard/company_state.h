@@ -17,8 +17,8 @@
 extern const struct entity company_entity;
 
 void company_state_read(struct reads *);
-/* The row is the company's; the record lies at this place in the view. */
-void company_state_keep(const struct row *, unsigned place, int64_t arrived_ms, struct view *,
+/* The row is the company's. */
+void company_state_keep(const struct row *, int64_t arrived_ms, struct view *,
                         const struct reference *);
 
 #endif

@@ -2,6 +2,8 @@
 /*
  * Contests: the best scores of a period, and what they win.
  */
+#include <limits.h>
+
 #include "common/domain/measure.h"
 #include "services/fold.h"
 #include "services/scoreboard/closing.h"
@@ -106,8 +108,8 @@ static int64_t streak_before(const struct contest *before, struct str id)
 }
 
 /* Entrants `at` to `at + count` share a rank. */
-static void rank_equals(const struct contest_defined *defined, struct view *view, unsigned place,
-                        uint32_t at, uint32_t count)
+static void rank_equals(const struct contest_defined *defined, const struct contest *before,
+                        struct view *view, unsigned place, uint32_t at, uint32_t count)
 {
 	struct contest *contest = view_at(view, place);
 	const struct contest_entry *equals = &contest->internal.entries.items[at];
@@ -123,14 +125,13 @@ static void rank_equals(const struct contest_defined *defined, struct view *view
 			.id = equals[i].id,
 			.score = equals[i].score,
 			.prize_minor = sum_minor / count + odd,
-			.streak = wins ? streak_before(view_at(view, place - 1), equals[i].id) + 1
-			               : 0,
+			.streak = wins ? streak_before(before, equals[i].id) + 1 : 0,
 		};
 	}
 }
 
-/* The period before it is the entity in front of it. */
-static void rank_all(const struct contest_defined *defined, struct view *view, unsigned place)
+static void rank_all(const struct contest_defined *defined, const struct contest *before,
+                     struct view *view, unsigned place)
 {
 	const struct contest_entry_list *entries =
 		&((const struct contest *)view_at(view, place))->internal.entries;
@@ -141,7 +142,7 @@ static void rank_all(const struct contest_defined *defined, struct view *view, u
 		while (is_pooled(defined) && at + count < entries->count &&
 		       entries->items[at + count].score == entries->items[at].score)
 			count++;
-		rank_equals(defined, view, place, at, count);
+		rank_equals(defined, before, view, place, at, count);
 	}
 }
 
@@ -158,7 +159,17 @@ static const struct contest_defined *contest_of(const struct reference *ref, str
 	               : NULL;
 }
 
-/* Each period that is decided, behind the one before it. */
+static struct period_name period_before(const struct ending *ending)
+{
+	return period_of(ending->kind, period_first_day(ending->kind, ending->last_day) - 1);
+}
+
+static unsigned find_contest(const struct view *view, struct period_name period)
+{
+	return view_find(view, &contest_entity, (struct str[]){ period_str(&period) }, 1);
+}
+
+/* Each period that is decided, and the one before it. */
 void decide_reads(const struct event *event, struct reads *reads)
 {
 	const struct reference *ref = reads_reference(reads);
@@ -169,14 +180,12 @@ void decide_reads(const struct event *event, struct reads *reads)
 	if (!month_of_name(decide->period, &month))
 		return;
 	while (ending_next(ref, month, &ending)) {
-		struct period_name period = period_of(ending.kind, ending.last_day);
-		struct period_name before =
-			period_of(ending.kind, period_first_day(ending.kind, ending.last_day) - 1);
+		struct period_name before = period_before(&ending);
 
 		if (!contest_of(ref, decide->contest_id, &ending))
 			continue;
 		contest_read(decide->contest_id, period_str(&before), reads);
-		contest_read(decide->contest_id, period_str(&period), reads);
+		contest_read(decide->contest_id, period_str(&ending.period), reads);
 	}
 }
 
@@ -184,7 +193,6 @@ static void pay_winners(const struct contest_defined *defined, const struct cont
                         const struct ending *ending, const struct reference *ref,
                         struct effects *out)
 {
-	struct period_name period = period_of(ending->kind, ending->last_day);
 	bool teams = str_eq(defined->entrants, STR("teams"));
 
 	for (uint32_t i = 0; i < contest->ranks.count; i++) {
@@ -194,7 +202,7 @@ static void pay_winners(const struct contest_defined *defined, const struct cont
 		           (struct bonus){ .payee_id = teams ? str_of(NULL, 0) : rank->id,
 		                           .team_id = teams ? rank->id : str_of(NULL, 0),
 		                           .id = defined->contest_id,
-		                           .period = period_str(&period),
+		                           .period = period_str(&ending->period),
 		                           .amount_minor = rank->prize_minor,
 		                           .has_rank = true,
 		                           .rank = rank->rank,
@@ -209,7 +217,7 @@ struct verdict on_decide(const struct event *event, struct view *view, const str
 {
 	const struct decide *decide = event->data;
 	struct ending ending = { 0 };
-	unsigned place = 1;
+	unsigned latest = UINT_MAX;
 	int32_t month;
 
 	if (!closes_months(ref))
@@ -220,20 +228,24 @@ struct verdict on_decide(const struct event *event, struct view *view, const str
 		const struct contest_defined *defined =
 			contest_of(ref, decide->contest_id, &ending);
 		struct contest *contest;
+		unsigned place, before;
 
 		if (!defined)
 			continue;
+		place = find_contest(view, ending.period);
+		before = find_contest(view, period_before(&ending));
 		contest = view_at(view, place);
-		view_leave(view, place - 1);
+		if (before != latest) /* else it is the week that was decided just now */
+			view_leave(view, before);
+		latest = place;
 		if (!contest->internal.decided) {
 			if (contest->internal.run != decide->run) /* nobody called in this one */
 				contest->internal.entries.count = 0;
-			rank_all(defined, view, place);
+			rank_all(defined, view_at(view, before), view, place);
 			contest->internal.entries = (struct contest_entry_list){ 0 };
 			contest->internal.has_decided = contest->internal.decided = true;
 			pay_winners(defined, contest, &ending, ref, out);
 		}
-		place += 2;
 	}
 	return APPLY;
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/scoreboard/row.h"
 
-#include "common/base/limits.h"
 #include "services/scoreboard/company_state.h"
 #include "services/scoreboard/judge.h"
 #include "services/scoreboard/versions.h"
@@ -166,6 +165,7 @@ static void find_seats(struct row *row, const struct boards *boards, const struc
 	row->seat_periods = boards->periods;
 	for (unsigned u = 0; u < UNITS; u++)
 		row->units += row_unit(row, u).id.ptr != NULL;
+	row->seats = count_periods(row->seat_periods) * row->units;
 }
 
 static bool adds_sales(const struct measure *m)
@@ -181,7 +181,6 @@ struct row row_of(const struct event *event, const struct reference *ref)
 	struct boards boards = reference_boards(ref);
 	struct row row = { .m = m, .periods = reference_periods(ref) };
 	bool known = knows_leads(ref);
-	unsigned at = 0;
 
 	row.each = count_periods(row.periods);
 	row.payee = str_eq(m->kind, STR("payee"));
@@ -195,46 +194,58 @@ struct row row_of(const struct event *event, const struct reference *ref)
 	row.has[FAMILY_CONTACTS] = known && m->contacts;
 	row.has[FAMILY_SALES] = row.judged || adds_sales(m) ||
 	                        (!row.has[FAMILY_LEADS] && !row.has[FAMILY_CONTACTS] && !row.told);
-	for (enum family f = 0; f < FAMILIES; f++) {
-		row.first[f] = at;
-		at += row.has[f] ? row.each : 0;
-	}
-	row.first_seat = at;
 	if (boards.measures && (row.payee || row.team))
 		find_seats(&row, &boards, ref);
-	row.judge = row.seat_periods ? at + count_periods(row.seat_periods) * row.units : at;
-	row.description = row.judge + (row.judged || row.told);
 	return row;
 }
 
 /* ---- reads --------------------------------------------------------------------------- */
 
-void figures_read(enum family family, const struct scope *scope, struct str period,
-                  struct reads *reads)
+static const struct entity *figures_entity(enum family family, struct str role)
 {
-	struct str parts[] = { scope->role, STR(":"), scope->kind, STR(":"),
-		               scope->id,   STR(":"), period };
-
-	if (scope->role.ptr)
-		reads_add(reads, &role_sales_entity, reads_join(reads, parts, 7));
-	else
-		reads_add(reads, families[family], reads_join(reads, parts + 2, 5));
+	return role.ptr ? &role_sales_entity : families[family];
 }
 
-void seat_read(struct str role, struct str payee_id, const struct unit *unit, struct str period,
-               struct reads *reads)
+static const struct entity *seat_entity_of(struct str role)
 {
-	char text[3 * LIMIT_ID_BYTES];
-	struct buf id = { .ptr = text, .room = sizeof(text) };
-	struct str parts[] = { role,       STR(":"), STR("payee:"), payee_id, STR(":"),
-		               unit->kind, STR(":"), STR(""),       STR(":"), period };
+	return role.ptr ? &role_seat_entity : &seat_entity;
+}
+
+/* In a role the id begins with it. */
+static void name_parts(struct str role, const struct str *parts, size_t count, struct naming *out)
+{
+	out->parts[0] = role;
+	out->parts[1] = STR(":");
+	out->count = role.ptr ? 2 : 0;
+	memcpy(out->parts + out->count, parts, count * sizeof(*parts));
+	out->count += count;
+}
+
+void figures_name(enum family family, const struct scope *scope, struct str period,
+                  struct naming *out)
+{
+	struct str parts[] = { scope->kind, STR(":"), scope->id, STR(":"), period };
+
+	out->entity = figures_entity(family, scope->role);
+	name_parts(scope->role, parts, 5, out);
+}
+
+void seat_name(struct str role, struct str payee_id, const struct unit *unit, struct str period,
+               struct naming *out)
+{
+	struct buf id = { .ptr = out->escaped, .room = sizeof(out->escaped) };
 
 	buf_put_key_part(&id, unit->id); /* so that a seat's owner can be read from its name */
-	parts[7] = buf_str(&id);
-	if (role.ptr)
-		reads_add(reads, &role_seat_entity, reads_join(reads, parts, 10));
-	else
-		reads_add(reads, &seat_entity, reads_join(reads, parts + 2, 8));
+	out->entity = seat_entity_of(role);
+	name_parts(role,
+	           (struct str[]){ STR("payee:"), payee_id, STR(":"), unit->kind, STR(":"),
+	                           buf_str(&id), STR(":"), period },
+	           8, out);
+}
+
+void naming_read(const struct naming *naming, struct reads *reads)
+{
+	reads_add(reads, naming->entity, reads_join(reads, naming->parts, naming->count));
 }
 
 void row_reads(const struct event *event, struct reads *reads)
@@ -243,6 +254,7 @@ void row_reads(const struct event *event, struct reads *reads)
 	const struct measure *m = event->data;
 	struct row row = row_of(event, ref);
 	const struct scope scope = { m->role, m->kind, m->id };
+	struct naming naming;
 
 	if (m->role.ptr && !knows_roles(ref))
 		return;
@@ -250,8 +262,10 @@ void row_reads(const struct event *event, struct reads *reads)
 		for (enum period_kind period = PERIOD_DAY; period < PERIOD_KINDS; period++) {
 			struct period_name name = period_of(period, m->day);
 
-			if (row.has[f] && has_period(row.periods, period))
-				figures_read(f, &scope, period_str(&name), reads);
+			if (!row.has[f] || !has_period(row.periods, period))
+				continue;
+			figures_name(f, &scope, period_str(&name), &naming);
+			naming_read(&naming, reads);
 		}
 	}
 	for (enum period_kind period = PERIOD_DAY; period < PERIOD_KINDS; period++) {
@@ -260,8 +274,10 @@ void row_reads(const struct event *event, struct reads *reads)
 		for (unsigned u = 0; u < UNITS && has_period(row.seat_periods, period); u++) {
 			struct unit unit = row_unit(&row, u);
 
-			if (unit.id.ptr)
-				seat_read(m->role, m->id, &unit, period_str(&name), reads);
+			if (!unit.id.ptr)
+				continue;
+			seat_name(m->role, m->id, &unit, period_str(&name), &naming);
+			naming_read(&naming, reads);
 		}
 	}
 	if (row.judged || row.told)
@@ -269,4 +285,13 @@ void row_reads(const struct event *event, struct reads *reads)
 		          reads_join(reads, (struct str[]){ m->kind, STR(":"), m->id }, 3));
 	if (row.company)
 		company_state_read(reads);
+}
+
+void row_find(struct row *row, const struct view *view)
+{
+	for (enum family f = 0; f < FAMILIES; f++)
+		if (row->has[f] && row->each)
+			row->first[f] = view_find(view, figures_entity(f, row->m->role), NULL, 0);
+	if (row->seats)
+		row->first_seat = view_find(view, seat_entity_of(row->m->role), NULL, 0);
 }

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A row of topic `measures` and the entities it changes, as they lie in the view.
+ * A row of topic `measures` and the entities it changes.
  *
- * First come the figures of each family that it concerns, one entity a period; then
- * for each of the boards' periods a seat in each of the payee's units; then the record
- * that the scope is judged by; then the description of the company. Rows borrow all texts.
- * Nothing fails.
+ * These are the figures of each family that it concerns, one entity a period; for each of the
+ * boards' periods a seat in each of the payee's units; the record that the scope is judged by; and
+ * the description of the company. Rows borrow all texts. Nothing fails.
  *
  * Figures of leads and contacts and boards by net are known since logic version 2.
  * Source of the rules: docs/CONTRACT.md "Duties", "Scope kinds" and "Redis".
@@ -13,6 +12,7 @@
 #ifndef TALLY_SCOREBOARD_ROW_H
 #define TALLY_SCOREBOARD_ROW_H
 
+#include "common/base/limits.h"
 #include "common/domain/measure.h"
 #include "common/runtime/worker.h"
 
@@ -27,21 +27,21 @@ struct row {
 	bool payee, team;
 	unsigned periods;         /* that figures are kept for: bits 1 << enum period_kind */
 	unsigned each;            /* how many these are */
-	unsigned first[FAMILIES]; /* in the view */
+	unsigned first[FAMILIES]; /* in the view (row_find()), as first_seat */
 	bool has[FAMILIES];
-	unsigned first_seat, units;
+	unsigned first_seat, seats, units;
 	unsigned seat_periods; /* 0: it changes no seat */
 	unsigned ranked;       /* figures that it moves on boards: bits as in struct boards */
 	unsigned judged;       /* periods that a target or rule wants of the scope; 0: none does */
 	bool empty;            /* it adds nothing */
 	bool told;             /* so its scope is to be judged now */
-	unsigned judge;        /* the record's place in the view */
 	bool company;          /* it is of company:all, whose description is in the view, too */
-	unsigned description;
 };
 
 struct row row_of(const struct event *, const struct reference *);
 reads_fn row_reads;
+/* Where the figures and seats that row_reads() named begin in the view. */
+void row_find(struct row *, const struct view *);
 
 static inline bool has_period(unsigned periods, enum period_kind period)
 {
@@ -51,13 +51,21 @@ static inline bool has_period(unsigned periods, enum period_kind period)
 struct scope {
 	struct str role, kind, id;
 };
-void figures_read(enum family, const struct scope *, struct str period, struct reads *);
 struct unit {
 	struct str kind, id;
 };
+/* Which entity, and its id in parts, for reads_add() and view_find(). They may point into it. */
+struct naming {
+	const struct entity *entity;
+	struct str parts[10];
+	size_t count;
+	char escaped[3 * LIMIT_ID_BYTES];
+};
+void figures_name(enum family, const struct scope *, struct str period, struct naming *);
 /* What a payee did in a unit. */
-void seat_read(struct str role, struct str payee_id, const struct unit *, struct str period,
-               struct reads *);
+void seat_name(struct str role, struct str payee_id, const struct unit *, struct str period,
+               struct naming *);
+void naming_read(const struct naming *, struct reads *);
 
 /* How many of the periods come before this one. */
 unsigned place_of(unsigned periods, enum period_kind);

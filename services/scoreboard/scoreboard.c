@@ -117,11 +117,14 @@ static struct verdict on_measure(const struct event *event, struct view *view,
                                  const struct reference *ref, struct effects *out)
 {
 	struct row row = row_of(event, ref);
-	struct judge judge = { row.m->kind, row.m->id, view, row.judge, ref, out };
+	struct judge judge = { row.m->kind, row.m->id, view, 0, ref, out };
 	struct verdict verdict;
 
 	if (row.m->role.ptr && !knows_roles(ref))
 		return SKIP("roles are known from logic version 3 on");
+	row_find(&row, view);
+	if (row.judged || row.told)
+		judge.place = view_find(view, &judge_entity, NULL, 0);
 	verdict = check_sums(&row, view);
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
@@ -137,6 +140,6 @@ static struct verdict on_measure(const struct event *event, struct view *view,
 	if (row.told)
 		judge_now(&judge, event->broker_ms);
 	if (row.company)
-		company_state_keep(&row, row.description, event->broker_ms, view, ref);
+		company_state_keep(&row, event->broker_ms, view, ref);
 	return APPLY;
 }
