@@ -680,6 +680,65 @@ static void test_fence(void **state)
 	assert_string_not_equal(reopen(0), id);
 }
 
+/* ---- records by their offsets ---- */
+
+/* Asks partition 0 for the offsets; the values that come, with spaces between. */
+static void expect_at(const int64_t *offsets, unsigned count, const char *values, int64_t log_start)
+{
+	struct happening *h;
+	struct buf found;
+
+	rig->port[0].read_at(rig->port[0].self, 0, ++ticket, offsets, count);
+	h = answer(0, HAPPENED_RECORDS);
+	assert_true(rc_ok(h->rc));
+	assert_int_equal(h->partition, 0);
+	buf_init(&found, &memory);
+	for (unsigned i = 0; i < h->records.count; i++)
+		buf_printf(&found, "%s%d=%.*s", i ? " " : "", (int)h->records.messages[i].offset,
+		           STR_ARG(h->records.messages[i].value));
+	assert_string_equal(arena_printf(&memory, "%.*s", STR_ARG(buf_str(&found))).ptr, values);
+	if (h->records.count < count)
+		assert_true(h->records.log_start == log_start);
+	happening_release(h);
+}
+
+static void append_values(unsigned first, unsigned count)
+{
+	for (unsigned i = first; i < first + count; i++)
+		rig->append(rig, rig->input, 0, STR("k"), arena_printf(&memory, "v%u", i), NULL, 0);
+}
+
+/* In any order and again, and taking goes on where it stood. */
+static void test_read_at(void **state)
+{
+	(void)state;
+	open_process(0);
+	await_assigned(0, PARTITIONS);
+	append_values(0, 6);
+	rig->port[0].start(rig->port[0].self, 0, 0);
+	expect_records(0, 3, 0, 3);
+	expect_at((const int64_t[]){ 5, 0, 2 }, 3, "5=v5 0=v0 2=v2", 0);
+	expect_at((const int64_t[]){ 2 }, 1, "2=v2", 0);
+	expect_records(0, NO_LIMIT, 3, 3);
+}
+
+/* The record behind a marker is not taken for it, and only a deleted one is below the start. */
+static void test_read_at_what_is_not_there(void **state)
+{
+	struct shard_part part = part_of(0, STR("m"));
+
+	(void)state;
+	start_alone();
+	add_output(&part, rig->input, 0, "v0");
+	publish_surely(0, &part, 1);
+	for (unsigned i = 0; i < rig->passes && read_cursor(0, 0).log_end < 2; i++)
+		pass();
+	append_values(2, 3);
+	expect_at((const int64_t[]){ 0, 1, 2, 5, 99 }, 5, "0=v0 2=v2", 0);
+	rig->cut(rig, 0, 3);
+	expect_at((const int64_t[]){ 2, 3 }, 2, "3=v3", 3);
+}
+
 /* ---- reference, timers, topics ---- */
 
 static void expect_reference(int64_t from, unsigned first, unsigned count)
@@ -844,6 +903,8 @@ int suite_broker(struct broker_rig *of)
 		TEST(test_ids_are_fresh),
 		TEST(test_no_producer),
 		TEST(test_fence),
+		TEST(test_read_at),
+		TEST(test_read_at_what_is_not_there),
 		TEST(test_reference),
 		TEST(test_append),
 		TEST(test_partitions),

@@ -39,6 +39,8 @@ struct broker_rig {
 	               struct str value, const struct header *, unsigned header_count);
 	void (*commit_cursor)(struct broker_rig *, int32_t partition, int64_t offset,
 	                      struct str metadata);
+	/* Deletes the records of a partition of the input below the offset, as retention does. */
+	void (*cut)(struct broker_rig *, int32_t partition, int64_t offset);
 	/* From outside, read_committed: all records of a partition up to the stable end. */
 	unsigned (*read)(struct broker_rig *, struct str topic, int32_t partition, struct arena *,
 	                 const struct message **out);

@@ -95,6 +95,11 @@ static void commit_cursor(struct broker_rig *rig, int32_t partition, int64_t off
 	                         STR("tallyworks-conformance"), partition, offset, metadata);
 }
 
+static void cut(struct broker_rig *rig, int32_t partition, int64_t offset)
+{
+	memory_broker_cut(((struct rig_memory *)rig->self)->broker, rig->input, partition, offset);
+}
+
 static unsigned read_topic(struct broker_rig *rig, struct str topic, int32_t partition,
                            struct arena *memory, const struct message **out)
 {
@@ -124,6 +129,7 @@ int main(void)
 		                  .passes = 20000,
 		                  .append = append,
 		                  .commit_cursor = commit_cursor,
+		                  .cut = cut,
 		                  .read = read_topic };
 	int failed = 0;
 

@@ -163,6 +163,25 @@ static void commit_cursor(struct broker_rig *rig, int32_t partition, int64_t off
 		fail_msg("%s", rc_text());
 }
 
+static void cut(struct broker_rig *rig, int32_t partition, int64_t offset)
+{
+	struct rig_kafka *r = rig->self;
+	rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+	rd_kafka_queue_t *queue = rd_kafka_queue_new(r->producer.client.rk);
+	rd_kafka_DeleteRecords_t *order;
+	rd_kafka_event_t *event;
+
+	rd_kafka_topic_partition_list_add(list, r->input, partition)->offset = offset;
+	order = rd_kafka_DeleteRecords_new(list);
+	rd_kafka_DeleteRecords(r->producer.client.rk, &order, 1, NULL, queue);
+	event = rd_kafka_queue_poll(queue, KAFKA_CLUSTER_TIMEOUT_MS);
+	assert_true(event && !rd_kafka_event_error(event));
+	rd_kafka_event_destroy(event);
+	rd_kafka_DeleteRecords_destroy(order);
+	rd_kafka_queue_destroy(queue);
+	rd_kafka_topic_partition_list_destroy(list);
+}
+
 struct gathering {
 	struct arena *memory;
 	struct message *messages;
@@ -222,6 +241,7 @@ int main(void)
 		.passes = 6000,
 		.append = append,
 		.commit_cursor = commit_cursor,
+		.cut = cut,
 		.read = read_all,
 	};
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "events.h"
+#include "services/tallyctl/archive/orders.h"
 #include "services/tallyctl/json_text.h"
 
 #define BLOCK_LETTERS 500
@@ -56,10 +57,9 @@ struct marking {
 	struct arena letter, block; /* of one letter; of those that wait to be looked up */
 	struct order_fact facts[BLOCK_LETTERS];
 	struct dlq_entry *entries[BLOCK_LETTERS];
-	struct redis_ask asks[BLOCK_LETTERS];
-	struct redis_value values[BLOCK_LETTERS];
+	struct str order_ids[BLOCK_LETTERS], orders[BLOCK_LETTERS];
 	unsigned count;
-	bool unasked; /* Redis does not answer */
+	bool unasked; /* Redis or the archive does not answer */
 };
 
 static bool can_be_corrected(const struct dlq_entry *entry)
@@ -72,20 +72,18 @@ static bool can_be_corrected(const struct dlq_entry *entry)
 /* Asks Redis for the orders of all that wait, at once. */
 static struct rc look_up(struct marking *m)
 {
-	const struct fleet *fleet = m->dlq->fleet;
-	struct meta_row *metas = arena_alloc(&m->block, (size_t)fleet->partitions * sizeof(*metas));
 	struct order order;
 	struct rc rc;
 
 	if (m->count == 0)
 		return OK;
-	rc = redis_admin_read(m->dlq->session->redis, str_from_c(fleet->worker->topic),
-	                      fleet->partitions, metas, m->asks, m->count, &m->block, m->values);
+	rc = orders_read(m->dlq->session, m->dlq->fleet, m->order_ids, m->count, NULL, &m->block,
+	                 m->orders);
 	m->unasked = !rc_ok(rc);
 	for (unsigned i = 0; i < m->count && rc_ok(rc); i++)
 		m->entries[i]->corrected =
-			m->values[i].count == 1 &&
-			data_decode(&order_type, m->values[i].items[0], &order, &m->block) &&
+			m->orders[i].ptr &&
+			data_decode(&order_type, m->orders[i], &order, &m->block) &&
 			order_has(&order, &m->facts[i]);
 	m->count = 0;
 	arena_clear(&m->block);
@@ -108,9 +106,7 @@ static struct rc mark(void *self, struct dlq_entry *entry, const struct dead_let
 	                                 &envelope, &fault))
 		return OK;
 	m->entries[m->count] = entry;
-	m->asks[m->count] =
-		(struct redis_ask){ arena_join(&m->block, (struct str[]){ STR("order:"), key }, 2),
-		                    REDIS_STRING };
+	m->order_ids[m->count] = arena_str(&m->block, key);
 	m->facts[m->count++] = (struct order_fact){
 		.type = arena_str(&m->block, envelope.event.type),
 		.identity = envelope.event.identity,

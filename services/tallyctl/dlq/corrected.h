@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Dead letters that upstream corrected by another event: the order in Redis has what they told.
+ * Dead letters that upstream corrected by another event: the order has what they told.
  *
  * That is their event id, payment_id or refund_id, or, for order.created, the order itself; never
  * where a letter and the order contradict each other (order_exists, id_conflict, payment_conflict).

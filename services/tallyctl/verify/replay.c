@@ -158,6 +158,14 @@ static struct rc read_reference(void *self, struct reference_store *store)
 	return audit_read_reference(r->audit, store);
 }
 
+static struct rc recall(void *self, int32_t partition, int64_t offset, struct arena *arena,
+                        struct message *out)
+{
+	struct replaying *r = self;
+
+	return audit_recall(r->audit, partition, offset, arena, out);
+}
+
 static void put_figures(struct replaying *r, struct str key, const struct cell *cell)
 {
 	const struct record_type *type = cell->entity->type;
@@ -224,7 +232,9 @@ static void say_shard(const struct replaying *r, struct json *j, int32_t partiti
 static struct rc replay_worker(struct replaying *r, struct json *j)
 {
 	struct audit *a = r->audit;
-	struct replay_sink sink = { .to = r, .write = take_write, .reference = read_reference };
+	struct replay_sink sink = {
+		.to = r, .write = take_write, .reference = read_reference, .recall = recall
+	};
 
 	TRY(audit_read_cursors(a));
 	TRY(audit_begin(a, &sink));

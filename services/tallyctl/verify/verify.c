@@ -19,6 +19,7 @@
 #include "common/base/hash.h"
 #include "common/host/connection.h"
 #include "common/host/json.h"
+#include "services/tallyctl/archive/orders.h"
 #include "services/tallyctl/progress.h"
 
 #define LIST 20
@@ -163,6 +164,16 @@ struct rc audit_read_reference(void *audit, struct reference_store *store)
 	return reference_read(&a->verify->session, store);
 }
 
+/* By a client of its own: the session's is in the midst of reading this partition. */
+struct rc audit_recall(void *audit, int32_t partition, int64_t offset, struct arena *arena,
+                       struct message *out)
+{
+	struct audit *a = audit;
+
+	return archive_reader_record(orders_archive(&a->verify->session), partition, offset, arena,
+	                             out);
+}
+
 /* ---- one worker ------------------------------------------------------------------ */
 
 struct rc audit_read_cursors(struct audit *a)
@@ -276,7 +287,8 @@ static struct rc audit_log(struct audit *a)
 		                    .output = audit_take_output,
 		                    .entry = audit_take_entry,
 		                    .write = audit_take_write,
-		                    .reference = audit_read_reference };
+		                    .reference = audit_read_reference,
+		                    .recall = audit_recall };
 	bool whole;
 
 	TRY(audit_begin(a, &sink));
@@ -294,7 +306,8 @@ static struct rc audit_by_name(struct audit *a)
 	struct replay_sink sink = { .to = a,
 		                    .output = audit_take_output,
 		                    .entry = audit_take_entry,
-		                    .reference = audit_read_reference };
+		                    .reference = audit_read_reference,
+		                    .recall = audit_recall };
 
 	a->by_name = true;
 	TRY(audit_read_cursors(a));

@@ -107,6 +107,8 @@ struct rc audit_read_cursors(struct audit *);
 /* Makes the replay with each shard at its origin. RC_REFUSED: its log begins later. */
 struct rc audit_begin(struct audit *, const struct replay_sink *);
 struct rc audit_read_reference(void *audit, struct reference_store *);
+struct rc audit_recall(void *audit, int32_t partition, int64_t offset, struct arena *,
+                       struct message *out);
 
 /* Notes a difference; texts are copied and cut. */
 void verify_differs(struct audit *, const struct difference *);

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/host/archive_reader.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "common/adapters/kafka/kafka_lookup.h"
+#include "common/base/memory.h"
+#include "common/runtime/archive.h"
+
+struct archive_reader {
+	const struct entity *entity;
+	struct kafka_lookup *lookup;
+	/* The record that was read last; offset 0: none. */
+	int32_t partition;
+	int64_t offset;
+	struct tallyworks_entities_archived record;
+	struct arena memory;
+};
+
+struct archive_reader *archive_reader_new(const struct kafka_options *options, const char *topic,
+                                          const struct entity *entity)
+{
+	struct archive_reader *r = memory_new(sizeof(*r));
+
+	r->entity = entity;
+	r->lookup = kafka_lookup_new(options, topic, NULL);
+	arena_init(&r->memory, 65536);
+	return r;
+}
+
+void archive_reader_free(struct archive_reader *r)
+{
+	if (!r)
+		return;
+	kafka_lookup_free(r->lookup);
+	arena_release(&r->memory);
+	free(r);
+}
+
+struct rc archive_reader_record(struct archive_reader *r, int32_t partition, int64_t offset,
+                                struct arena *arena, struct message *out)
+{
+	int64_t log_start;
+
+	return rc_within(kafka_lookup_at(r->lookup, partition, offset, arena, out, &log_start),
+	                 "reading the archive");
+}
+
+static struct rc read_record(struct archive_reader *r, const struct archived *at)
+{
+	struct message message;
+
+	r->offset = 0;
+	arena_clear(&r->memory);
+	TRY(archive_reader_record(r, at->partition, at->offset, &r->memory, &message));
+	if (!archive_decode(&message, r->entity, &r->memory, &r->record))
+		r->record.documents.count = 0;
+	r->partition = at->partition;
+	r->offset = at->offset;
+	return OK;
+}
+
+struct rc archive_reader_document(struct archive_reader *r, const struct archived *at,
+                                  struct arena *arena, struct str *out)
+{
+	if (r->offset != at->offset || r->partition != at->partition)
+		TRY(read_record(r, at));
+	*out = arena_str(arena, archive_document(&r->record, at->id));
+	if (!out->ptr)
+		return rc_fail(RC_NOT_FOUND,
+		               "Redis says that the %s is archived at offset %" PRId64
+		               " of partition %" PRId32 ", where it is not: run tallyctl verify",
+		               r->entity->name, at->offset, at->partition);
+	return OK;
+}

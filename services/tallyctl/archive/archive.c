@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * tallyctl archive: orders without events for a long time leave Redis; --restore brings all back.
+ *
+ * The command only asks: it appends control records to the orders' own partitions, and tally-orders
+ * decides there, by the order as it is then. So what is read here may be out of date, and a run may
+ * be interrupted or repeated at any time. Source of the rules: docs/ARCHIVE.md.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/resource.h>
+
+#include "common/base/limits.h"
+#include "common/base/timestamp.h"
+#include "common/host/json.h"
+#include "events.h"
+#include "services/tallyctl/archive/courier.h"
+#include "services/tallyctl/archive/orders.h"
+#include "services/tallyctl/logic.h"
+#include "services/tallyctl/progress.h"
+#include "services/workers.h"
+
+#define DAYS_LEAST 30
+#define DAYS_MOST 36500
+#define RATE 25000
+#define RATE_MOST 1000000
+#define PROGRESS_MS 5000
+#define NICE 10
+#define DOCUMENT_FRAME_BYTES 24 /* {"id":"","value":""}, */
+
+/* The next archive record of one shard. */
+struct draft {
+	struct tallyworks_entities_archived_document documents[LIMIT_ARCHIVE_DOCUMENTS];
+	unsigned count;
+	size_t bytes; /* as they will stand in the record */
+	struct arena memory;
+};
+
+struct archiving {
+	struct invocation *invocation;
+	struct session session;
+	struct fleet fleet;
+	bool dry, restores;
+	int64_t before_ms, rate;
+	struct courier courier;
+	struct draft *drafts; /* one a shard */
+	struct arena scratch; /* of one order */
+	int64_t looked, moved, bytes;
+	int64_t said_ms; /* when progress was last said */
+};
+
+/* ---- what is asked for, and whether it can be done ------------------------------------------ */
+
+static struct rc read_age(struct archiving *a)
+{
+	struct str text = str_from_c(invocation_text(a->invocation, "--older-than"));
+	int64_t days;
+
+	if (a->restores && text.ptr)
+		return rc_fail(RC_USAGE,
+		               "--restore brings all orders back: leave out --older-than");
+	if (a->restores)
+		return OK;
+	if (!text.ptr)
+		return rc_fail(RC_USAGE,
+		               "missing option: --older-than DAYS, as in --older-than 400d");
+	if (!str_ends(text, STR("d")) || !str_to_i64(str_of(text.ptr, text.len - 1), &days) ||
+	    days < DAYS_LEAST || days > DAYS_MOST)
+		return rc_fail(RC_USAGE, "--older-than %.*s: not a number of days from %dd to %dd",
+		               STR_ARG(text), DAYS_LEAST, DAYS_MOST);
+	a->before_ms = letter_now_ms() - days * MS_PER_DAY;
+	return OK;
+}
+
+/* The log is the only place of an archived order. */
+static struct rc check_retention(struct archiving *a)
+{
+	static const char *const names[] = { "retention.ms", "retention.bytes", "cleanup.policy" };
+	static const char *const wanted[] = { "-1", "-1", "delete" };
+	struct str values[sizeof(names) / sizeof(names[0])];
+	unsigned count = sizeof(names) / sizeof(names[0]);
+
+	TRY(kafka_cluster_topic_configs(a->session.cluster, a->fleet.topic, names, count,
+	                                a->session.memory, values));
+	for (unsigned i = 0; i < count; i++)
+		if (!str_eq_c(values[i], wanted[i]))
+			return rc_fail(RC_REFUSED,
+			               "topic %s has %s=%.*s, so archived orders would be deleted: "
+			               "set it to %s",
+			               a->fleet.topic, names[i], STR_ARG(values[i]), wanted[i]);
+	return OK;
+}
+
+static struct rc open_all(struct archiving *a)
+{
+	a->dry = invocation_has(a->invocation, "--dry-run");
+	a->restores = invocation_has(a->invocation, "--restore");
+	TRY(invocation_no_words(a->invocation));
+	TRY(read_age(a));
+	TRY(invocation_int(a->invocation, "--rate", 1, RATE_MOST, RATE, &a->rate));
+	TRY(session_open(&a->session, a->invocation));
+	TRY(session_fleet(&a->session, &orders_worker, &a->fleet));
+	if (!a->restores) {
+		TRY(logic_needs(&a->session, orders_worker.name, orders_entity()->archive_since,
+		                "archived orders"));
+		TRY(check_retention(a));
+	}
+	return progress_check_whole(&a->session, &a->fleet);
+}
+
+static void say_progress(struct archiving *a)
+{
+	int64_t now_ms = progress_now_ms();
+
+	if (now_ms - a->said_ms < PROGRESS_MS)
+		return;
+	a->said_ms = now_ms;
+	fprintf(stderr, "archive: %" PRId64 " of %" PRId64 " orders %s\n", a->moved, a->looked,
+	        a->restores ? "restored" : "so far are old enough");
+}
+
+/* ---- which orders ----------------------------------------------------------------------------- */
+
+static int64_t later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* Of all instants in the record and in those below it; one that is absent is 0. */
+static int64_t latest_ms(const struct record_type *type, const void *record)
+{
+	int64_t latest = 0;
+
+	for (const struct field *f = type->fields; f < type->fields + type->field_count; f++) {
+		const void *value = (const char *)record + f->offset;
+		const struct list *list = value;
+
+		if (f->kind == FIELD_TIME)
+			latest = later(latest, *(const int64_t *)value);
+		if (f->kind == FIELD_OBJECT)
+			latest = later(latest, latest_ms(f->type, value));
+		for (uint32_t i = 0; f->kind == FIELD_LIST && i < list->count; i++)
+			latest = later(latest, latest_ms(f->type, (const char *)list->items +
+			                                                  i * f->type->size));
+	}
+	return latest;
+}
+
+/* What waits for an event, for its due date or for money is not done with. */
+static bool is_old(const struct archiving *a, const struct order *order)
+{
+	return order->has_created_ms && !orders_entity()->due_ms(order) &&
+	       !order->has_overdue_minor && latest_ms(&order_type, order) < a->before_ms;
+}
+
+/* ---- archiving --------------------------------------------------------------------------------- */
+
+/* As a JSON string; ids and documents have no control characters. */
+static size_t escaped_bytes(struct str text)
+{
+	size_t bytes = text.len;
+
+	for (size_t i = 0; i < text.len; i++)
+		bytes += text.ptr[i] == '"' || text.ptr[i] == '\\';
+	return bytes;
+}
+
+static struct rc send_draft(struct archiving *a, int32_t partition)
+{
+	struct draft *draft = &a->drafts[partition];
+	struct tallyworks_entities_archived record = {
+		str_from_c(orders_entity()->name), { draft->documents, draft->count, draft->count }
+	};
+
+	if (draft->count)
+		TRY(courier_add(&a->courier, partition, &tallyworks_entities_archived_type, &record,
+		                draft->count));
+	draft->count = 0;
+	draft->bytes = 0;
+	arena_clear(&draft->memory);
+	return OK;
+}
+
+static struct rc take_order(void *self, int32_t partition, struct str id, struct str text)
+{
+	struct archiving *a = self;
+	struct draft *draft = &a->drafts[partition];
+	struct order order;
+	size_t bytes;
+
+	a->looked++;
+	say_progress(a);
+	arena_clear(&a->scratch);
+	if (!data_decode(&order_type, text, &order, &a->scratch) || !str_eq(order.order_id, id) ||
+	    !is_old(a, &order))
+		return OK;
+	bytes = DOCUMENT_FRAME_BYTES + escaped_bytes(id) + escaped_bytes(text);
+	if (bytes > LIMIT_ARCHIVE_BYTES) /* fits no record */
+		return OK;
+	a->moved++;
+	a->bytes += (int64_t)text.len;
+	if (a->dry)
+		return OK;
+	if (draft->bytes + bytes > LIMIT_ARCHIVE_BYTES)
+		TRY(send_draft(a, partition));
+	draft->documents[draft->count++] =
+		(struct tallyworks_entities_archived_document){ arena_str(&draft->memory, id),
+		                                                arena_str(&draft->memory, text) };
+	draft->bytes += bytes;
+	return draft->count == LIMIT_ARCHIVE_DOCUMENTS ? send_draft(a, partition) : OK;
+}
+
+static struct rc archive_old(struct archiving *a)
+{
+	int32_t partitions = a->fleet.partitions;
+	struct rc rc;
+
+	a->drafts = arena_zalloc(a->session.memory, (size_t)partitions * sizeof(*a->drafts));
+	for (int32_t p = 0; p < partitions; p++)
+		arena_init(&a->drafts[p].memory, 65536);
+	rc = orders_each(&a->session, &a->fleet, take_order, a);
+	for (int32_t p = 0; p < partitions; p++) {
+		if (rc_ok(rc))
+			rc = send_draft(a, p);
+		arena_release(&a->drafts[p].memory);
+	}
+	return rc_ok(rc) ? courier_finish(&a->courier) : rc;
+}
+
+/* ---- restoring --------------------------------------------------------------------------------- */
+
+/* The first of the list: those of one shard whose archive records it can read at once. */
+static struct rc restore_some(struct archiving *a, const struct archived *list, size_t left)
+{
+	struct str ids[LIMIT_ARCHIVE_DOCUMENTS];
+	struct tallyworks_entities_restored record = { str_from_c(orders_entity()->name),
+		                                       { ids, 0, LIMIT_ARCHIVE_DOCUMENTS } };
+	unsigned reads = 0;
+
+	for (unsigned i = 0; i < left && i < LIMIT_ARCHIVE_DOCUMENTS; i++) {
+		reads += i == 0 || list[i].offset != list[i - 1].offset;
+		if (list[i].partition != list->partition || reads > LIMIT_ARCHIVE_READS)
+			break;
+		ids[record.ids.count++] = list[i].id;
+	}
+	a->moved += record.ids.count;
+	say_progress(a);
+	return courier_add(&a->courier, list->partition, &tallyworks_entities_restored_type,
+	                   &record, record.ids.count);
+}
+
+static struct rc restore_all(struct archiving *a)
+{
+	struct archived_list list;
+
+	TRY(orders_archived(&a->session, &a->fleet, 0, &list));
+	a->looked = (int64_t)list.count;
+	if (a->dry)
+		a->moved = a->looked;
+	if (a->moved == a->looked)
+		return OK;
+	while (a->moved < a->looked)
+		TRY(restore_some(a, list.items + a->moved, (size_t)(a->looked - a->moved)));
+	TRY(courier_finish(&a->courier));
+	TRY(orders_archived(&a->session, &a->fleet, 0, &list));
+	if (list.count == 0)
+		return OK;
+	return rc_fail(RC_REFUSED,
+	               "%zu of %" PRId64 " orders are still archived, the first at %s/%" PRId32
+	               "/%" PRId64 ": their records were deleted, or they were archived again",
+	               list.count, a->looked, a->fleet.topic, list.items[0].partition,
+	               list.items[0].offset);
+}
+
+/* ---- the command ------------------------------------------------------------------------------- */
+
+static void say_answer(const struct archiving *a)
+{
+	struct buf *out = a->invocation->out;
+	struct json j = json_to(out);
+
+	if (a->invocation->json) {
+		json_open(&j, '{');
+		json_put_i64(&j, a->restores ? "restored" : "archived", a->moved);
+		if (!a->restores) {
+			json_put_i64(&j, "orders", a->looked);
+			json_put_i64(&j, "bytes", a->bytes);
+		}
+		json_put_bool(&j, "dry_run", a->dry);
+		json_end(&j);
+	} else if (a->restores) {
+		buf_printf(out, "%s %" PRId64 " orders\n", a->dry ? "would restore" : "restored",
+		           a->moved);
+	} else {
+		buf_printf(out,
+		           "%s %" PRId64 " of %" PRId64 " orders in Redis, %" PRId64 " bytes\n",
+		           a->dry ? "would archive" : "archived", a->moved, a->looked, a->bytes);
+	}
+}
+
+static struct rc archive(struct archiving *a)
+{
+	struct rc rc;
+
+	TRY(open_all(a));
+	setpriority(PRIO_PROCESS, 0, NICE); /* workers on this machine go first */
+	a->said_ms = progress_now_ms();
+	courier_init(&a->courier, &a->session, &a->fleet, a->rate);
+	rc = a->restores ? restore_all(a) : archive_old(a);
+	courier_release(&a->courier);
+	if (rc_ok(rc))
+		say_answer(a);
+	return rc;
+}
+
+const struct flag archive_flags[] = {
+	{ "--older-than", "DAYS",
+	  "orders whose latest event is older, such as 400d; at least 30d" },
+	{ "--restore", NULL, "bring all archived orders back into Redis" },
+	{ "--rate", "N", "maximum orders per second (default: 25000)" },
+	{ "--dry-run", NULL, "only count the orders" },
+	NO_FLAGS,
+};
+
+struct rc command_archive(struct invocation *invocation)
+{
+	struct archiving a = { .invocation = invocation };
+	struct rc rc;
+
+	arena_init(&a.scratch, 65536);
+	rc = archive(&a);
+	arena_release(&a.scratch);
+	session_close(&a.session);
+	return rc;
+}

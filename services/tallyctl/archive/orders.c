@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "services/tallyctl/archive/orders.h"
+
+#include <stdlib.h>
+
+#include "common/host/connection.h"
+#include "common/runtime/archive.h"
+#include "services/workers.h"
+
+#define KEYS_AT_ONCE 200 /* of one shard */
+
+const struct entity *orders_entity(void)
+{
+	return orders_worker.entities[0];
+}
+
+struct archive_reader *orders_archive(struct session *session)
+{
+	if (!session->archive)
+		session->archive = archive_reader_new(
+			&session->kafka_options,
+			connection_topic(session->config, orders_worker.topic, session->memory),
+			orders_entity());
+	return session->archive;
+}
+
+static struct rc offset_of(struct str id, struct str value, int64_t *out)
+{
+	if (archive_offset(value, out))
+		return OK;
+	return rc_fail(RC_DATA, "Redis: %.*s%.*s is no offset: run tallyctl verify",
+	               STR_ARG(orders_entity()->archive_prefix), STR_ARG(id));
+}
+
+/* ---- by their ids ------------------------------------------------------------------------ */
+
+static struct redis_ask ask_of(struct str prefix, struct str id, struct arena *arena)
+{
+	return (struct redis_ask){ arena_join(arena, (struct str[]){ prefix, id }, 2),
+		                   REDIS_STRING };
+}
+
+/* Both keys in one transaction: a flush may move the order from one to the other. */
+struct rc orders_read(struct session *session, const struct fleet *fleet, const struct str *ids,
+                      unsigned count, struct meta_row *metas_out, struct arena *arena,
+                      struct str *out)
+{
+	const struct entity *entity = orders_entity();
+	struct redis_ask *asks = arena_alloc(arena, 2 * (size_t)count * sizeof(*asks));
+	struct redis_value *values = arena_alloc(arena, 2 * (size_t)count * sizeof(*values));
+
+	for (unsigned i = 0; i < count; i++) {
+		asks[i] = ask_of(entity->prefix, ids[i], arena);
+		asks[count + i] = ask_of(entity->archive_prefix, ids[i], arena);
+	}
+	TRY(redis_admin_read(session->redis, str_from_c(fleet->worker->topic),
+	                     metas_out ? fleet->partitions : 0, metas_out, asks, 2 * count, arena,
+	                     values));
+	for (unsigned i = 0; i < count; i++) {
+		struct archived at = { ids[i], entity_partition(entity, ids[i], fleet->partitions),
+			               0 };
+
+		out[i] = values[i].count == 1 ? values[i].items[0] : str_of(NULL, 0);
+		if (values[count + i].count != 1)
+			continue;
+		TRY(offset_of(ids[i], values[count + i].items[0], &at.offset));
+		TRY(archive_reader_document(orders_archive(session), &at, arena, &out[i]));
+	}
+	return OK;
+}
+
+/* ---- all of them -------------------------------------------------------------------------- */
+
+/* Names of one shard that wait to be read. */
+struct pile {
+	struct redis_ask asks[KEYS_AT_ONCE];
+	unsigned count;
+	struct arena memory;
+};
+
+struct scan {
+	struct session *session;
+	const struct fleet *fleet;
+	struct str prefix;
+	order_fn *each;
+	void *self;
+	struct pile *piles; /* one a shard */
+	struct arena values;
+};
+
+static struct rc read_pile(struct scan *s, int32_t partition)
+{
+	struct pile *pile = &s->piles[partition];
+	struct redis_value values[KEYS_AT_ONCE];
+
+	if (pile->count == 0)
+		return OK;
+	arena_clear(&s->values);
+	TRY(redis_admin_read(s->session->redis, str_from_c(s->fleet->worker->topic), 0, NULL,
+	                     pile->asks, pile->count, &s->values, values));
+	for (unsigned i = 0; i < pile->count; i++)
+		if (values[i].count == 1)
+			TRY(s->each(s->self, partition, str_from(pile->asks[i].name, s->prefix.len),
+			            values[i].items[0]));
+	pile->count = 0;
+	arena_clear(&pile->memory);
+	return OK;
+}
+
+static struct rc take_name(void *self, struct str name)
+{
+	struct scan *s = self;
+	int32_t partition = worker_partition(s->fleet->worker, name, s->fleet->partitions);
+	struct pile *pile = &s->piles[partition];
+
+	pile->asks[pile->count++] =
+		(struct redis_ask){ arena_str(&pile->memory, name), REDIS_STRING };
+	return pile->count == KEYS_AT_ONCE ? read_pile(s, partition) : OK;
+}
+
+static struct rc scan_keys(struct scan *s)
+{
+	int32_t partitions = s->fleet->partitions;
+	struct rc rc;
+
+	s->piles = memory_array((size_t)partitions, sizeof(*s->piles));
+	arena_init(&s->values, 1 << 20);
+	for (int32_t p = 0; p < partitions; p++)
+		arena_init(&s->piles[p].memory, 16384);
+	rc = redis_admin_scan_names(s->session->redis, s->prefix, take_name, s);
+	for (int32_t p = 0; p < partitions; p++) {
+		if (rc_ok(rc))
+			rc = read_pile(s, p);
+		arena_release(&s->piles[p].memory);
+	}
+	arena_release(&s->values);
+	free(s->piles);
+	return rc;
+}
+
+struct rc orders_each(struct session *session, const struct fleet *fleet, order_fn *each,
+                      void *self)
+{
+	return scan_keys(&(struct scan){ .session = session,
+	                                 .fleet = fleet,
+	                                 .prefix = orders_entity()->prefix,
+	                                 .each = each,
+	                                 .self = self });
+}
+
+/* ---- those that are archived --------------------------------------------------------------- */
+
+struct listing {
+	struct arena *memory;
+	const int64_t *from; /* offsets, one a shard */
+	struct archived_list *list;
+};
+
+static struct rc take_archived(void *self, int32_t partition, struct str id, struct str value)
+{
+	struct listing *l = self;
+	int64_t offset;
+
+	TRY(offset_of(id, value, &offset));
+	if (offset < l->from[partition])
+		return OK;
+	ARENA_ROOM(l->memory, l->list->items, l->list->count, l->list->room);
+	l->list->items[l->list->count++] =
+		(struct archived){ arena_str(l->memory, id), partition, offset };
+	return OK;
+}
+
+static int by_place(const void *left, const void *right)
+{
+	const struct archived *a = left, *b = right;
+
+	if (a->partition != b->partition)
+		return a->partition < b->partition ? -1 : 1;
+	if (a->offset != b->offset)
+		return a->offset < b->offset ? -1 : 1;
+	return str_cmp(a->id, b->id);
+}
+
+static void sort_once(struct archived_list *list)
+{
+	size_t kept = 0;
+
+	if (list->count)
+		qsort(list->items, list->count, sizeof(*list->items), by_place);
+	for (size_t i = 0; i < list->count; i++)
+		if (kept == 0 || by_place(&list->items[i], &list->items[kept - 1]) != 0)
+			list->items[kept++] = list->items[i];
+	list->count = kept;
+}
+
+struct rc orders_archived(struct session *session, const struct fleet *fleet, int64_t since_ms,
+                          struct archived_list *out)
+{
+	int64_t *from = arena_zalloc(session->memory, (size_t)fleet->partitions * sizeof(*from));
+	struct listing listing = { session->memory, from, out };
+
+	*out = (struct archived_list){ .count = 0 };
+	for (int32_t p = 0; since_ms > 0 && p < fleet->partitions; p++)
+		TRY(kafka_cluster_offset_at(session->cluster, fleet->topic, p, since_ms, &from[p]));
+	TRY(scan_keys(&(struct scan){ .session = session,
+	                              .fleet = fleet,
+	                              .prefix = orders_entity()->archive_prefix,
+	                              .each = take_archived,
+	                              .self = &listing }));
+	sort_once(out);
+	return OK;
+}
