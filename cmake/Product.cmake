@@ -95,8 +95,8 @@ function(tally_tallyctl)
               services/tallyctl/tables/office_words.h)
   # What all commands share, and a folder for each family of them.
   set(folders services/tallyctl)
-  foreach(family alerts contacts dlq events explain gen manual operate period publish recalculate
-                 statement tables top topics verify)
+  foreach(family alerts archive contacts dlq events explain gen manual operate period publish
+                 recalculate statement tables top topics verify)
     list(APPEND folders services/tallyctl/${family})
   endforeach()
   tally_library(tally_ctl FOLDERS ${folders}

@@ -32,6 +32,8 @@ const struct log_event log_events[] = {
 	{ "worker_refused", LOG_ERROR,
 	  "The worker cannot start yet: an output topic is missing, or its reader must be upgraded "
 	  "first; `reason` says what to do. The worker then starts by itself." },
+	{ "archive_unread", LOG_WARN,
+	  "tally-dashboard cannot read an archived order from the topic orders." },
 	{ "claim_failed", LOG_WARN,
 	  "Taking over a shard failed at `step`; it is retried. See `error`." },
 	{ "cleanup_policy_unknown", LOG_WARN,

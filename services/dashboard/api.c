@@ -320,6 +320,7 @@ static bool run_view(struct api *api, const struct http_head *head, const struct
 		          .waiting = &api->waiting,
 		          .open = &api->open,
 		          .debts = &api->debts,
+		          .archived = api->archived,
 		          .responder = api->responder,
 		          .timing = api->timing,
 		          .links = api->links,

@@ -36,6 +36,7 @@ struct api {
 	struct waiting waiting;
 	struct open_leads open;
 	struct debts debts;
+	struct archived_orders *archived;
 	struct responder *responder; /* NULL: alerts are acknowledged elsewhere */
 	struct arena arena;          /* of the request under way */
 	struct str token;            /* absent: none is asked for */

@@ -9,6 +9,7 @@
 
 #include "common/domain/payee.h"
 #include "services/dashboard/access.h"
+#include "services/dashboard/archived.h"
 #include "services/dashboard/document.h"
 #include "services/dashboard/lines.h"
 
@@ -269,15 +270,15 @@ struct rc view_order(struct view *v)
 {
 	unsigned asof = freshness_ask(v);
 	unsigned at = view_read(v, "GET", NULL, 0, "order:%.*s", STR_ARG(v->route->id));
-	struct str text;
+	struct found_order found;
 	yyjson_doc *doc;
 	struct rc rc;
 
 	TRY(view_round(v));
-	text = v->answers[at].text;
-	if (!text.ptr)
-		return no_order(v);
-	doc = yyjson_read(text.ptr, text.len, YYJSON_READ_NOFLAG);
+	TRY(archived_follow(v, v->route->id, v->answers[at].text, v->arena, &found));
+	if (!found.text.ptr)
+		return found.place.ptr && !v->pass ? archived_problem(v, &found) : no_order(v);
+	doc = yyjson_read(found.text.ptr, found.text.len, YYJSON_READ_NOFLAG);
 	if (!doc)
 		return rc_fail(RC_PROTOCOL, "an order that is no JSON");
 	rc = sees_order(v, yyjson_doc_get_root(doc)) ? put_story(v, yyjson_doc_get_root(doc), asof)
@@ -343,6 +344,7 @@ static struct rc no_commission(struct view *v)
 struct rc view_commission(struct view *v)
 {
 	struct str id = v->route->id, payee, month, text;
+	struct found_order found;
 	struct route as_of;
 	struct line line;
 	yyjson_doc *doc;
@@ -372,7 +374,8 @@ struct rc view_commission(struct view *v)
 	asof = freshness_ask(v);
 	at = view_read(v, "GET", NULL, 0, "order:%.*s", STR_ARG(line.order_id));
 	TRY(view_round(v));
-	text = v->answers[at].text;
+	TRY(archived_follow(v, line.order_id, v->answers[at].text, v->arena, &found));
+	text = found.text;
 	doc = text.ptr ? yyjson_read(text.ptr, text.len, YYJSON_READ_NOFLAG) : NULL;
 	rc = put_commission(v, &line, yyjson_doc_get_root(doc), asof);
 	yyjson_doc_free(doc);

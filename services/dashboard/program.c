@@ -17,6 +17,7 @@
 #include "common/host/notify.h"
 #include "common/host/version.h"
 #include "services/dashboard/api.h"
+#include "services/dashboard/archived.h"
 #include "services/dashboard/redriver.h"
 #include "services/dashboard/responder.h"
 #include "services/dashboard/timing.h"
@@ -147,6 +148,7 @@ static struct rc serve(struct dashboard *d, const struct config *config)
 		d->api.token = str_from_c(config->http_token);
 	connection_redis(config, NULL, &d->redis_options);
 	d->api.reader = redis_reader_new(&d->redis_options);
+	d->api.archived = archived_orders_new(config);
 	if (config->dashboard_kafka)
 		TRY(watch_new(config, &d->api.watch));
 	if (config->worker_count)
@@ -190,6 +192,7 @@ static struct rc run(const struct config *config)
 	redriver_free(d.api.redriver);
 	responder_free(d.api.responder);
 	refused_free(d.api.refused);
+	archived_orders_free(d.api.archived);
 	redis_reader_free(d.api.reader);
 	catalog_release(&d.api.catalog);
 	company_release(&d.api.company);

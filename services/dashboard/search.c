@@ -69,6 +69,7 @@ static const struct exact {
 	const char *kind, *prefix;
 } exacts[] = {
 	{ "order", "order:" },
+	{ "order", "archived:" },
 	{ "commission", "commission:" },
 	{ "customer", "prospect:" },
 	{ "customer", "history:" },

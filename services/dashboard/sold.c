@@ -9,15 +9,18 @@
  */
 #include <stdlib.h>
 
+#include "common/adapters/system_clock.h"
 #include "common/base/hash.h"
 #include "common/base/limits.h"
 #include "common/base/table.h"
 #include "common/domain/money.h"
 #include "events.h"
 #include "services/dashboard/access.h"
+#include "services/dashboard/archived.h"
 #include "services/dashboard/parts.h"
 
 #define ORDERS_AT_ONCE 500 /* documents in memory */
+#define ARCHIVE_MS 1000    /* archived ones are fetched one by one, so long */
 
 /* One order's part in the scope and period. */
 struct sold {
@@ -33,6 +36,7 @@ struct search {
 	struct table table; /* of struct sold */
 	struct sold **sold;
 	unsigned count;
+	bool too_many; /* archived ones */
 };
 
 static bool is_in_span(const struct search *s, int64_t at_ms)
@@ -226,6 +230,7 @@ static bool counts(const struct search *s, const struct order *order, const stru
 /* Some orders at a time: a document can be large. Keeps those that count. */
 static struct rc read_orders(struct search *s)
 {
+	int64_t until_ms = system_now_ms() + ARCHIVE_MS;
 	unsigned kept = 0;
 	struct arena memory;
 	struct rc rc = OK;
@@ -242,10 +247,15 @@ static struct rc read_orders(struct search *s)
 		rc = redis_reader_ask(s->v->reader, &memory, &answers);
 		for (unsigned i = 0; i < count && rc_ok(rc); i++) {
 			struct sold *sold = s->sold[from + i];
+			struct found_order found = { .text = answers[i].text };
 			struct order order;
 
-			if (!answers[i].text.ptr ||
-			    !data_decode(&order_type, answers[i].text, &order, &memory))
+			s->too_many |= !found.text.ptr && system_now_ms() > until_ms;
+			if (!s->too_many && !s->v->problem.status)
+				rc = archived_follow(s->v, sold->order_id, found.text, &memory, &found);
+			if (found.place.ptr && !found.text.ptr)
+				rc = archived_problem(s->v, &found);
+			if (!found.text.ptr || !data_decode(&order_type, found.text, &order, &memory))
 				continue;
 			measure(s, &order, &memory, sold);
 			if (counts(s, &order, sold))
@@ -463,7 +473,7 @@ struct rc parts_by_order(struct view *v)
 	TRY(rc);
 	if (s.count)
 		qsort(s.sold, s.count, sizeof(struct sold *), compare_sold);
-	json_put_bool(&v->json, "complete", complete);
+	json_put_bool(&v->json, "complete", complete && !s.too_many);
 	parts_begin(v, &fresh[figures], s.count);
 	for (int64_t i = r->from - 1; i < s.count && i < r->from - 1 + r->count; i++)
 		put_sold(v, s.sold[i]);

@@ -19,6 +19,7 @@
 #include "services/dashboard/route.h"
 #include "services/dashboard/published.h"
 
+struct archived_orders;
 struct company;
 struct debts;
 struct firing;
@@ -48,6 +49,7 @@ struct view {
 	struct waiting *waiting;
 	struct open_leads *open;
 	struct debts *debts;
+	struct archived_orders *archived;
 	struct responder *responder; /* NULL: alerts are acknowledged elsewhere */
 	const char *const *links;    /* addresses of an order, a lead and a customer elsewhere */
 	bool post;                   /* something is to be done, of what the body says */

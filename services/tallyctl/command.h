@@ -85,6 +85,7 @@ COMMAND(alerts_silence);
 COMMAND(period_close);
 struct rc command_period_list(struct invocation *);
 struct rc command_lines_expire(struct invocation *);
+COMMAND(archive);
 COMMAND(statement);
 COMMAND(payroll);
 COMMAND(adjust);

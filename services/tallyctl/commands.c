@@ -71,6 +71,8 @@ const struct command commands[] = {
 	{ "lines expire", "",
 	  "apply lines.expire.months to the commission lines that are in Redis already", no_flags,
 	  command_lines_expire },
+	{ "archive", "", "move old orders out of Redis into their topic, or bring them back",
+	  archive_flags, command_archive },
 	{ "logic advance", "", "switch all shards of a worker to a newer logic version",
 	  logic_advance_flags, command_logic_advance },
 	{ "upgrade", "", "show which versions run, and the next step of an upgrade", upgrade_flags,

@@ -10,7 +10,7 @@
 
 #include "common/base/hash.h"
 #include "common/host/json.h"
-#include "services/tallyctl/session.h"
+#include "services/tallyctl/archive/orders.h"
 #include "services/tallyctl/words.h"
 
 #define KEYS_MOST 10
@@ -158,6 +158,27 @@ static struct rc find_keys(struct asking *a)
 
 /* ---- what Redis knows -------------------------------------------------- */
 
+/* An archived order has its document all the same, and a second key that says where. */
+static struct rc follow_archived(struct asking *a, struct found *order)
+{
+	struct arena *arena = a->invocation->memory;
+	struct str *text = arena_alloc(arena, sizeof(*text));
+	struct found *where = &a->keys[a->count];
+	struct fleet fleet;
+
+	add(a, order->worker, orders_entity()->archive_prefix, "string", order->owner, order->owner);
+	where->partition = order->partition;
+	TRY(redis_admin_value(a->session.redis, where->name, arena, &where->value));
+	if (where->value.count == 0) {
+		a->count--;
+		return OK;
+	}
+	TRY(session_fleet(&a->session, order->worker, &fleet));
+	TRY(orders_read(&a->session, &fleet, &order->owner, 1, NULL, arena, text));
+	order->value = (struct redis_value){ .items = text, .count = text->ptr != NULL };
+	return OK;
+}
+
 static struct rc ask(struct asking *a)
 {
 	TRY(session_open(&a->session, a->invocation));
@@ -173,6 +194,8 @@ static struct rc ask(struct asking *a)
 		if (row.partitions > 0 && row.partitions <= INT32_MAX)
 			key->partition = hash_partition(key->owner, (int32_t)row.partitions);
 	}
+	if (str_starts(a->keys->name, orders_entity()->prefix) && a->keys->value.count == 0)
+		return follow_archived(a, a->keys);
 	return OK;
 }
 

@@ -70,6 +70,24 @@ struct rc progress_look(struct session *session, const struct fleet *fleets, uns
 	return OK;
 }
 
+struct rc progress_check_whole(struct session *session, const struct fleet *fleet)
+{
+	struct progress progress;
+
+	TRY(progress_look(session, fleet, 1, session->memory, &progress));
+	for (unsigned i = 0; i < progress.count; i++) {
+		const struct progress_row *row = &progress.rows[i];
+		bool lost = !row->meta.exists && row->output_cursor > row->log_start;
+
+		if (row->meta.torn || row->meta.rebuilding || lost)
+			return rc_fail(RC_TRY_AGAIN,
+			               "%s/%d is not complete in Redis: wait until its worker has "
+			               "rebuilt it (tallyctl lag --wait)",
+			               fleet->topic, (int)row->partition);
+	}
+	return OK;
+}
+
 /* ---- owners ----------------------------------------------------------------------- */
 
 #define HOST_MOST 20 /* characters of its name that are shown */

@@ -32,6 +32,8 @@ struct progress {
 /* The fleets in order: a worker whose outputs feed a later one is looked at before it. */
 struct rc progress_look(struct session *, const struct fleet *, unsigned count, struct arena *,
                         struct progress *out);
+/* RC_TRY_AGAIN while a shard is being rebuilt: who reads all its keys would miss some, unawares. */
+struct rc progress_check_whole(struct session *, const struct fleet *);
 /* Who has which partition. members_out, if not NULL: how many processes each fleet has; -1: the
  * group cannot be read. */
 void progress_owners(struct session *, const struct fleet *, unsigned count, struct arena *,

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "common/base/must.h"
+#include "common/host/archive_reader.h"
 #include "common/host/connection.h"
 #include "services/tallyctl/letter.h"
 
@@ -44,6 +45,7 @@ void session_give_up(struct session *session)
 void session_close(struct session *session)
 {
 	session_give_up(session);
+	archive_reader_free(session->archive);
 	kafka_cluster_free(session->cluster);
 	redis_admin_free(session->redis);
 }

@@ -23,6 +23,7 @@ struct session {
 	struct redis_admin *redis;
 	struct kafka_broadcast *broadcast; /* of a command that writes */
 	const char *broadcast_name;
+	struct archive_reader *archive; /* of a command that met an archived order */
 };
 
 struct rc session_open(struct session *, const struct invocation *);

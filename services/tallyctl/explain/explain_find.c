@@ -13,6 +13,7 @@
 #include "services/tallyctl/explain/explain_find.h"
 
 #include "common/base/limits.h"
+#include "services/tallyctl/archive/orders.h"
 #include "services/tallyctl/explain/log_search.h"
 
 #define TAIL_MOST 20000 /* records behind R that are worth reading */
@@ -67,20 +68,15 @@ static struct rc ask_redis(struct finding *f, bool *known)
 	struct session *session = &f->explain->session;
 	struct arena *arena = session->memory;
 	struct meta_row *metas = arena_alloc(arena, (size_t)fleet->partitions * sizeof(*metas));
-	struct str parts[] = { STR("order:"), f->order_id };
-	struct redis_ask ask = { arena_join(arena, parts, 2), REDIS_STRING };
-	struct redis_value value;
 	struct order order;
 
-	TRY(redis_admin_read(session->redis, str_from_c(fleet->worker->topic), fleet->partitions,
-	                     metas, &ask, 1, arena, &value));
+	TRY(orders_read(session, fleet, &f->order_id, 1, metas, arena, &f->document));
 	f->cursor = metas[f->partition].cursor;
-	*known = value.count == 1 && f->cursor >= f->log.start && f->cursor <= f->log.end &&
+	*known = f->document.ptr && f->cursor >= f->log.start && f->cursor <= f->log.end &&
 	         f->log.end - f->cursor <= TAIL_MOST &&
-	         record_from_text(&order_type, value.items[0], arena, &order);
+	         record_from_text(&order_type, f->document, arena, &order);
 	if (!*known)
 		return OK;
-	f->document = value.items[0];
 	add_times(f, &order);
 	*known = !f->too_many && f->spot_count > 0;
 	return OK;

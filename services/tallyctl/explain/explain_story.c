@@ -120,16 +120,33 @@ static const struct order *order_now(const struct telling *t)
 	return cell ? cell->record : NULL;
 }
 
+/* Being archived changes nothing of an order, and such records are large. */
+static bool is_of_archive(const struct message *m)
+{
+	struct envelope envelope;
+	struct arena memory;
+	bool is;
+
+	arena_init(&memory, 4096);
+	is = control_decode(m, STR(""), 0, &memory, &envelope) &&
+	     str_starts(envelope.event.type, STR("tallyworks.entities."));
+	arena_release(&memory);
+	return is;
+}
+
 static void take_record(void *self, const struct message *m)
 {
 	struct telling *t = self;
 	struct envelope envelope;
-	bool control = control_decode(m, STR(""), 0, t->explain->session.memory, &envelope);
 	const struct process_stats *stats = replay_stats(t->orders);
 	int32_t partition = t->story->partition;
 	uint64_t skipped = stats->skipped;
 	struct message copy;
+	bool control;
 
+	if (is_of_archive(m))
+		return;
+	control = control_decode(m, STR(""), 0, t->explain->session.memory, &envelope);
 	if ((!control && !str_eq(m->key, t->story->order_id)) || !rc_ok(t->failed))
 		return;
 	copy = message_copy(m, t->explain->session.memory);

@@ -121,7 +121,9 @@ static const char *const advice[REASON_COUNT] = {
 		"too "
 		"many payees over time; amend the splits less often. Empty: 512 events; "
 		"find out why one order has so many.",
-	[REASON_ORDER_ARCHIVED] = "None: no record is refused for it yet.",
+	[REASON_ORDER_ARCHIVED] =
+		"The archive record of the order was deleted from `orders`: restore the topic "
+		"with its offsets, then redrive ([ARCHIVE](ARCHIVE.md)).",
 	[REASON_WRONG_STATE] =
 		"Send the missing event, if there is one: the contract says in which "
 		"states an event is accepted.",
@@ -487,7 +489,8 @@ static void print_topics(struct buf *out)
 		"\n## What is in them\n\nThe consumer group of a worker is `tallyworks-<worker>`. "
 		"Every input also carries control records: `tallyworks.timer.due` from the "
 		"shard's owner, `tallyworks.reference.advanced` and `tallyworks.logic.advanced` "
-		"from tallyctl, which also writes `tallyworks.order.recalculated` to `orders`. "
+		"from tallyctl, which also writes `tallyworks.order.recalculated`, "
+		"`tallyworks.entities.archived` and `tallyworks.entities.restored` to `orders`. "
 		"A block is one message with a JSON array of entries. Upstream sends "
 		"`contact.requested` to `campaigns`: in `leads` only `tally-campaigns` may write "
 		"it.\n\n");

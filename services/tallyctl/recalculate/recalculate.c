@@ -3,10 +3,10 @@
  * tallyctl recalculate: orders whose people were frozen with a wrong or late rate, level or plan
  * get what is published now.
  *
- * Orders are read from Redis and recalculated in memory (preview.h), which says what changes.
- * With --yes a control record goes to each order with other terms, under its key; tally-orders
- * then posts the differences (docs/contract/corrections.md). A record counts only under the
- * reference data that it names, so it never does what was not looked at.
+ * Orders are read from Redis and from the archive, and recalculated in memory (preview.h), which
+ * says what changes. With --yes a control record goes to each order with other terms, under its
+ * key; tally-orders then posts the differences (docs/contract/corrections.md). A record counts only
+ * under the reference data that it names, so it never does what was not looked at.
  *
  * With --customers the records go to the purchases that tally-leads does not count yet, and no
  * terms are read anew (docs/contract/balances.md, "Customers").
@@ -20,6 +20,7 @@
 #include "services/leads/versions.h"
 #include "services/orders/crediting.h"
 #include "services/orders/customers.h"
+#include "services/tallyctl/archive/orders.h"
 #include "services/tallyctl/letter.h"
 #include "services/tallyctl/logic.h"
 #include "services/tallyctl/outputs.h"
@@ -45,10 +46,10 @@ struct recalculation {
 	bool customers;
 	int64_t rate;
 	struct preview *preview;
-	struct table seen; /* hashes of the names that came: a scan can give one twice */
+	struct table seen; /* hashes of the ids that came: a scan can give one twice */
 	struct arena block;
-	struct redis_ask asks[PREVIEW_ORDERS]; /* orders on their way, in block */
-	unsigned ask_count;
+	struct looked looked[PREVIEW_ORDERS]; /* orders on their way, in block */
+	unsigned look_count;
 	struct str *found; /* ids of those with other terms, or of purchases to tell */
 	size_t found_count, found_room;
 	struct answer answer;
@@ -94,25 +95,6 @@ static struct rc read_wish(struct recalculation *r)
 	return OK;
 }
 
-/* Orders that are not in Redis again yet would be left out, and nobody would know. */
-static struct rc check_whole(struct recalculation *r, const struct fleet *fleet)
-{
-	struct progress progress;
-
-	TRY(progress_look(&r->session, fleet, 1, r->session.memory, &progress));
-	for (unsigned i = 0; i < progress.count; i++) {
-		const struct progress_row *row = &progress.rows[i];
-		bool lost = !row->meta.exists && row->output_cursor > row->log_start;
-
-		if (row->meta.torn || row->meta.rebuilding || lost)
-			return rc_fail(RC_TRY_AGAIN,
-			               "%s/%" PRId32 " is not complete in Redis: wait until its "
-			               "worker has rebuilt it (tallyctl lag --wait)",
-			               fleet->topic, row->partition);
-	}
-	return OK;
-}
-
 static struct rc check_flags(struct recalculation *r)
 {
 	static const char *const of_pay[] = { "--payee", "--plan", "--units" };
@@ -137,10 +119,10 @@ static struct rc open_all(struct recalculation *r)
 	TRY(check_flags(r));
 	TRY(session_open(&r->session, r->invocation));
 	TRY(session_fleet(&r->session, worker_find(STR("orders")), &r->fleet));
-	TRY(check_whole(r, &r->fleet));
+	TRY(progress_check_whole(&r->session, &r->fleet));
 	if (!r->customers) {
 		TRY(session_fleet(&r->session, worker_find(STR("commissions")), &commissions));
-		TRY(check_whole(r, &commissions));
+		TRY(progress_check_whole(&r->session, &commissions));
 	}
 	TRY(reference_read(&r->session, r->store));
 	r->reference = (struct reference){ r->store, reference_store_newest_end(r->store),
@@ -199,26 +181,14 @@ static void say_progress(struct recalculation *r)
 
 static struct rc look_at_block(struct recalculation *r)
 {
-	struct redis_value *values = arena_alloc(&r->block, r->ask_count * sizeof(*values));
-	struct looked *looked = arena_zalloc(&r->block, r->ask_count * sizeof(*looked));
-	unsigned count = 0;
-
-	TRY(redis_admin_read(r->session.redis, str_from_c(r->fleet.worker->topic), 0, NULL, r->asks,
-	                     r->ask_count, &r->block, values));
-	for (unsigned i = 0; i < r->ask_count; i++)
-		if (values[i].count == 1)
-			looked[count++] = (struct looked){
-				.order_id = str_from(r->asks[i].name, strlen("order:")),
-				.text = values[i].items[0],
-			};
 	if (!r->customers)
-		TRY(preview_look(r->preview, looked, count, &r->block));
-	for (unsigned i = 0; i < count; i++)
+		TRY(preview_look(r->preview, r->looked, r->look_count, &r->block));
+	for (unsigned i = 0; i < r->look_count; i++)
 		if (r->customers)
-			take_purchase(r, &looked[i]);
+			take_purchase(r, &r->looked[i]);
 		else
-			take_looked(r, &looked[i]);
-	r->ask_count = 0;
+			take_looked(r, &r->looked[i]);
+	r->look_count = 0;
 	arena_clear(&r->block);
 	say_progress(r);
 	return OK;
@@ -231,22 +201,36 @@ static bool is_same(const void *item, const void *key)
 	return true;
 }
 
-static struct rc take_name(void *self, struct str name)
+static struct rc take_order(void *self, int32_t partition, struct str id, struct str text)
 {
 	struct recalculation *r = self;
-	uint64_t hash = hash64(name);
+	uint64_t hash = hash64(id);
 
+	(void)partition;
 	if (table_find(&r->seen, hash, is_same, NULL))
 		return OK;
 	table_add(&r->seen, hash, r);
-	r->asks[r->ask_count++] = (struct redis_ask){ arena_str(&r->block, name), REDIS_STRING };
-	return r->ask_count == PREVIEW_ORDERS ? look_at_block(r) : OK;
+	r->looked[r->look_count++] = (struct looked){ .order_id = arena_str(&r->block, id),
+		                                      .text = arena_str(&r->block, text) };
+	return r->look_count == PREVIEW_ORDERS ? look_at_block(r) : OK;
 }
 
+/* What was archived before --since was placed before it, too. The archived ones are listed first:
+ * one that an event brings back meanwhile is not missed then. */
 static struct rc look_at_orders(struct recalculation *r)
 {
+	struct archived_list list;
+
 	setpriority(PRIO_PROCESS, 0, NICE); /* workers on this machine go first */
-	TRY(redis_admin_scan_names(r->session.redis, STR("order:"), take_name, r));
+	TRY(orders_archived(&r->session, &r->fleet, r->wish.since_ms, &list));
+	TRY(orders_each(&r->session, &r->fleet, take_order, r));
+	for (size_t i = 0; i < list.count; i++) {
+		const struct archived *at = &list.items[i];
+		struct str text;
+
+		TRY(archive_reader_document(orders_archive(&r->session), at, &r->block, &text));
+		TRY(take_order(r, at->partition, at->id, text));
+	}
 	return look_at_block(r);
 }
 
