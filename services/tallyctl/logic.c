@@ -127,13 +127,14 @@ static struct rc check_outputs(struct session *session, const struct worker *wor
 	return OK;
 }
 
-/* Corrections are credited in an old kind of entry, so no output says from when on they are
- * understood (docs/contract/corrections.md). */
-static struct rc check_corrections(struct session *session, const struct worker *worker, int64_t to)
+/* What is sent in an old kind of entry: no output says from when on it is understood. */
+static struct rc check_additions(struct session *session, const struct worker *worker, int64_t to)
 {
-	if (!str_eq_c(STR("orders"), worker->name) || to < ORDERS_CORRECTIONS)
-		return OK;
-	return logic_needs(session, "commissions", 2, "corrected orders");
+	if (strcmp(worker->name, "orders") == 0 && to >= ORDERS_CORRECTIONS)
+		return logic_needs(session, "commissions", 2, "corrected orders");
+	if (strcmp(worker->name, "leads") == 0 && to >= 2)
+		return logic_needs(session, "scoreboard", 3, "surveys and customers");
+	return OK;
 }
 
 /* ---- who runs -------------------------------------------------------------------- */
@@ -269,7 +270,7 @@ struct rc logic_advance(struct session *session, const struct fleet *fleet, int6
 	TRY(logic_versions_read(session, fleet, &before));
 	TRY(check(fleet->worker, &before, to));
 	TRY(check_outputs(session, fleet->worker, to));
-	TRY(check_corrections(session, fleet->worker, to));
+	TRY(check_additions(session, fleet->worker, to));
 	TRY(before.least < to ? logic_members(session, fleet, to, &state) : OK);
 	*out = (struct logic_advanced){ .fleet = fleet,
 		                        .before = before.least,
