@@ -132,8 +132,8 @@ static void send_sale(const struct folding *f, const struct held *cause)
 void customers_send_change(const struct folding *f, const struct order *before,
                            const struct held *cause)
 {
-	if (f->order->customer_key.ptr && !same_sale(before, f->order) &&
-	    reference_counts_customers(f->ref))
-		send_sale(f, cause);
 	change_purchase(f, before, cause);
+	if (reference_counts_customers(f->ref) && !same_sale(before, f->order) &&
+	    f->order->customer_key.ptr)
+		send_sale(f, cause);
 }
