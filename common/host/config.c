@@ -538,16 +538,21 @@ static void check_redis_tls(struct loading *l, bool used)
 		fault(l, "%s: %s", "redis.tls.*", rc_text());
 }
 
+static void check_redis_server(struct loading *l, bool tls)
+{
+	struct redis_options redis;
+
+	check_redis_tls(l, tls);
+	connection_redis(l->config, NULL, &redis);
+	if (l->config->redis_url[0] && !rc_ok(redis_options_check_cluster(&redis)))
+		fault(l, "%s: %s", from_of(l->config, "redis.mode"), rc_text());
+}
+
 static void check_redis(struct loading *l)
 {
 	struct config *config = l->config;
 	struct redis_url url = { .tls = false };
 
-	if (config->redis_mode == REDIS_CLUSTER)
-		fault(l,
-		      "%s: redis.mode = cluster is not available in this build: use a single "
-		      "Redis (redis.mode = single), with replicas for failover",
-		      from_of(config, "redis.mode"));
 	if (config->redis_password[0] && config->redis_password_file[0])
 		fault(l, "%s: redis.password and redis.password.file are both set; remove one",
 		      from_of(config, "redis.password.file"));
@@ -558,7 +563,7 @@ static void check_redis(struct loading *l)
 	if (config->redis_url[0] && !rc_ok(redis_url_parse(config->redis_url, &url)))
 		fault(l, "%s: redis.url: %s", from_of(config, "redis.url"), rc_text());
 	else
-		check_redis_tls(l, url.tls);
+		check_redis_server(l, url.tls);
 }
 
 /* A token that is short can be guessed. */

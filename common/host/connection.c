@@ -73,10 +73,12 @@ void connection_redis(const struct config *config, const struct worker *worker,
 		.tls_cert = or_null(config->redis_tls_cert_file),
 		.tls_key = or_null(config->redis_tls_key_file),
 		.tls_server_name = or_null(config->redis_tls_server_name),
+		.cluster = config->redis_mode == REDIS_CLUSTER,
 		.prefix = str_from_c(config->redis_prefix),
 		.topic = str_from_c(worker ? worker->topic : ""),
 	};
 	redis_options_default(out);
 	out->connect_timeout_ms = config->redis_connect_timeout_ms;
 	out->command_timeout_ms = config->redis_timeout_ms;
+	out->look_ms = config->idle_check_ms;
 }

@@ -36,7 +36,9 @@ const struct option options[] = {
 	{ "redis.url", OPTION_URL, AT(redis_url), 1, 4096, NULL, "redis://127.0.0.1:6379",
 	  "redis://[user:password@]host:port[/database], rediss:// for TLS, unix:///path." },
 	{ "redis.mode", OPTION_CHOICE, AT(redis_mode), 0, 0, "single|cluster", "single",
-	  "A single Redis, or a Redis Cluster (not available in this build)." },
+	  "A single Redis, or a Redis Cluster: then redis.url names any of its nodes, and keys "
+	  "have "
+	  "a hash tag." },
 	{ "redis.prefix", OPTION_TEXT, AT(redis_prefix), 0, 64, NULL,
 	  "tally:", "Prefix of every key; may be empty." },
 	{ "redis.username", OPTION_TEXT, AT(redis_username), 0, 256, NULL, "",

@@ -4,7 +4,8 @@
  *
  * Kinds are the scopes of the figures and whatever the worker tables have a prefix
  * for, so that a new entity needs no word here. Without --redis nothing is asked of
- * anybody; the partition is known where Redis says how many there are.
+ * anybody, unless Redis is a cluster, where the partition is part of the name; it is known
+ * where Redis says how many there are.
  */
 #include <inttypes.h>
 
@@ -20,7 +21,8 @@ static const char *const scopes[] = { "company", "region",  "city",    "team",  
 	                              "channel", "partner", "project", "product", "campaign" };
 
 struct found {
-	struct str name; /* without the prefix */
+	struct str name;  /* without the prefix */
+	struct str whole; /* as Redis has it */
 	const char *type;
 	const struct worker *worker;
 	struct str owner;  /* the message key whose shard writes it; absent: shared */
@@ -40,10 +42,11 @@ struct asking {
 static void add(struct asking *a, const struct worker *worker, struct str prefix, const char *type,
                 struct str owner, struct str rest)
 {
-	struct str parts[] = { prefix, rest };
+	struct str parts[] = { str_from_c(a->invocation->config->redis_prefix), prefix, rest };
 
 	a->keys[a->count++] = (struct found){
-		.name = arena_join(a->invocation->memory, parts, 2),
+		.name = arena_join(a->invocation->memory, parts + 1, 2),
+		.whole = arena_join(a->invocation->memory, parts, 3),
 		.type = type,
 		.worker = worker,
 		.owner = owner,
@@ -179,13 +182,17 @@ static struct rc follow_archived(struct asking *a, struct found *order)
 	return OK;
 }
 
-static struct rc ask(struct asking *a)
+static struct rc ask(struct asking *a, bool for_values)
 {
 	TRY(session_open(&a->session, a->invocation));
 	for (unsigned i = 0; i < a->count; i++) {
 		struct found *key = &a->keys[i];
 		struct meta_row row;
 
+		TRY(redis_admin_name(a->session.redis, key->name, a->invocation->memory,
+		                     &key->whole));
+		if (!for_values)
+			continue;
 		TRY(redis_admin_value(a->session.redis, key->name, a->invocation->memory,
 		                      &key->value));
 		if (!key->owner.ptr)
@@ -214,13 +221,12 @@ static void value_text(const struct redis_value *value, struct buf *out)
 
 static void say_text(const struct asking *a, bool asked)
 {
-	const char *prefix = a->invocation->config->redis_prefix;
 	struct buf *out = a->invocation->out;
 
 	for (unsigned i = 0; i < a->count; i++) {
 		const struct found *key = &a->keys[i];
 
-		buf_printf(out, "%s%.*s  (%s, written by %s", prefix, STR_ARG(key->name), key->type,
+		buf_printf(out, "%.*s  (%s, written by %s", STR_ARG(key->whole), key->type,
 		           key->worker->name);
 		if (key->partition >= 0)
 			buf_printf(out, " in shard %s/%" PRId64, key->worker->topic,
@@ -261,10 +267,9 @@ static void say_json(const struct asking *a, bool asked)
 	json_put_open(&j, "keys", '[');
 	for (unsigned i = 0; i < a->count; i++) {
 		const struct found *key = &a->keys[i];
-		struct str parts[] = { str_from_c(a->invocation->config->redis_prefix), key->name };
 
 		json_open(&j, '{');
-		json_put_str(&j, "key", arena_join(a->invocation->memory, parts, 2));
+		json_put_str(&j, "key", key->whole);
 		json_put_text(&j, "type", key->type);
 		json_put_text(&j, "worker", key->worker->name);
 		json_put_text(&j, "topic", key->worker->topic);
@@ -293,8 +298,8 @@ struct rc command_key(struct invocation *invocation)
 
 	a->invocation = invocation;
 	rc = find_keys(a);
-	if (rc_ok(rc) && asked)
-		rc = ask(a);
+	if (rc_ok(rc) && (asked || invocation->config->redis_mode == REDIS_CLUSTER))
+		rc = ask(a, asked);
 	if (rc_ok(rc) && invocation->json)
 		say_json(a, asked);
 	else if (rc_ok(rc))

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The store's conformance suite over a real Redis (TALLY_TEST_REDIS). Each test has
- * a key prefix of its own, so that nothing needs to be emptied.
+ * a key prefix of its own, so that nothing needs to be emptied. With the argument
+ * `cluster` it is a node of a Redis Cluster (test_cluster_store.py).
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -15,7 +16,8 @@
 #include <cmocka.h>
 
 #include "common/adapters/redis/redis_command.h"
-#include "common/adapters/redis/redis_connection.h"
+#include "common/adapters/redis/redis_nodes.h"
+#include "common/adapters/redis/redis_place.h"
 #include "tests/conformance/suite_store.h"
 
 #define SKIPPED 77
@@ -23,7 +25,7 @@
 struct rig_redis {
 	struct redis_options options;
 	struct redis_store *stores[2];
-	struct redis_connection outside;
+	struct redis_nodes outside;
 	char prefix[64];
 	unsigned tests;
 };
@@ -68,6 +70,7 @@ static struct str ask(struct rig_redis *r, const char *command, struct str key, 
                       struct arena *memory)
 {
 	struct str found = str_of(NULL, 0);
+	struct redis_connection *server = NULL;
 	struct command c;
 	struct buf buf;
 	redisReply *reply = NULL;
@@ -76,13 +79,13 @@ static struct str ask(struct rig_redis *r, const char *command, struct str key, 
 	buf_init(&buf, NULL);
 	command_begin(&c, &buf);
 	command_add(&c, str_from_c(command));
-	command_add_joined(&c, r->options.prefix, key, STR(""));
+	command_add(&c, key);
 	if (name.ptr)
 		command_add(&c, name);
 	command_end(&c);
-	rc = redis_connection_open(&r->outside);
+	rc = redis_nodes_open(&r->outside, redis_slot(key), &server);
 	assert_true(rc_ok(rc));
-	rc = redis_connection_ask(&r->outside, command_text(&c), NULL, &reply);
+	rc = redis_connection_ask(server, command_text(&c), NULL, &reply);
 	buf_release(&buf);
 	if (!rc_ok(rc))
 		return found;
@@ -92,17 +95,35 @@ static struct str ask(struct rig_redis *r, const char *command, struct str key, 
 	return found;
 }
 
-static struct str look(struct store_rig *rig, struct str key, struct str name, struct arena *memory)
+static struct str look_at(struct rig_redis *r, struct str key, struct str name,
+                          struct arena *memory)
 {
 	struct str found;
 
 	if (!name.ptr)
-		return ask(rig->self, "GET", key, name, memory);
-	found = ask(rig->self, "HGET", key, name, memory);
-	return found.ptr ? found : ask(rig->self, "ZSCORE", key, name, memory);
+		return ask(r, "GET", key, name, memory);
+	found = ask(r, "HGET", key, name, memory);
+	return found.ptr ? found : ask(r, "ZSCORE", key, name, memory);
 }
 
-int main(void)
+/* In a cluster: under the tag of any shard. */
+static struct str look(struct store_rig *rig, struct str key, struct str name, struct arena *memory)
+{
+	struct rig_redis *r = rig->self;
+	struct str found = str_of(NULL, 0);
+
+	if (!r->options.cluster)
+		return look_at(r, arena_printf(memory, "%s%.*s", r->prefix, STR_ARG(key)), name,
+		               memory);
+	for (int p = 0; p < CONFORMANCE_PARTITIONS && !found.ptr; p++)
+		found = look_at(
+			r,
+			arena_printf(memory, "%s{conformance:%d}%.*s", r->prefix, p, STR_ARG(key)),
+			name, memory);
+	return found;
+}
+
+int main(int argc, char **argv)
 {
 	struct rig_redis r = { .tests = 0 };
 	struct store_rig rig = {
@@ -113,12 +134,13 @@ int main(void)
 	redis_options_default(&r.options);
 	r.options.url = getenv("TALLY_TEST_REDIS");
 	r.options.topic = str_from_c(conformance_worker.topic);
+	r.options.cluster = argc > 1 && strcmp(argv[1], "cluster") == 0;
 	if (!r.options.url) {
 		puts("TALLY_TEST_REDIS is not set");
 		return SKIPPED;
 	}
-	redis_connection_init(&r.outside, &r.options);
+	redis_nodes_init(&r.outside, &r.options, false);
 	failed = suite_store(&rig);
-	redis_connection_release(&r.outside);
+	redis_nodes_release(&r.outside);
 	return failed ? 1 : 0;
 }

@@ -148,8 +148,6 @@ static void all_faults_come_together(void **state)
 	buf_put_char(&faults, '\0');
 	assert_non_null(strstr(faults.ptr, ":5: brokers is already set at "));
 	assert_non_null(strstr(faults.ptr, ":15: kafka.client.rack is already set at "));
-	assert_non_null(
-		strstr(faults.ptr, ":7: redis.mode = cluster is not available in this build"));
 	assert_non_null(strstr(faults.ptr, ":9: http.address = 9000: not host:port"));
 	assert_non_null(strstr(faults.ptr, ":11: redis.url: "));
 	assert_null(strstr(faults.ptr, "hush"));

@@ -10,25 +10,26 @@
 #include <string.h>
 
 #include "common/adapters/redis/redis_command.h"
-#include "common/adapters/redis/redis_connection.h"
 #include "common/adapters/redis/redis_meta.h"
+#include "common/adapters/redis/redis_round.h"
 #include "common/base/memory.h"
 #include "common/base/timestamp.h"
 
 #define SCAN_COUNT 1000
 #define SCAN_BYTES (256 * 1024) /* about what an answer takes */
+#define SCRATCH_BYTES 16384
 
 struct redis_admin {
-	struct redis_connection connection;
-	struct buf commands;
+	struct redis_round round;
+	struct arena scratch; /* of one question whose answers nobody keeps */
 };
 
 struct redis_admin *redis_admin_new(const struct redis_options *options)
 {
 	struct redis_admin *admin = memory_new(sizeof(*admin));
 
-	redis_connection_init(&admin->connection, options);
-	buf_init(&admin->commands, NULL);
+	redis_round_init(&admin->round, options);
+	arena_init(&admin->scratch, SCRATCH_BYTES);
 	return admin;
 }
 
@@ -36,8 +37,8 @@ void redis_admin_free(struct redis_admin *admin)
 {
 	if (!admin)
 		return;
-	redis_connection_release(&admin->connection);
-	buf_release(&admin->commands);
+	redis_round_release(&admin->round);
+	arena_release(&admin->scratch);
 	free(admin);
 }
 
@@ -74,44 +75,40 @@ static struct meta_row row_from(const redisReply *reply)
 	return row;
 }
 
-static void ask_meta(struct redis_admin *admin, struct str topic, int32_t partition)
+static void add_metas(struct redis_admin *admin, struct str topic, int32_t partitions)
 {
-	struct command command;
-	struct str name;
-	struct arena memory;
+	arena_clear(&admin->scratch);
+	for (int32_t p = 0; p < partitions; p++)
+		redis_round_add(
+			&admin->round, STR("HGETALL"),
+			arena_printf(&admin->scratch, "meta:%.*s:%" PRId32, STR_ARG(topic), p),
+			NULL, 0);
+}
 
-	arena_init(&memory, 256);
-	name = arena_printf(&memory, "%.*smeta:%.*s:%" PRId32,
-	                    STR_ARG(admin->connection.options->prefix), STR_ARG(topic), partition);
-	buf_clear(&admin->commands);
-	command_begin(&command, &admin->commands);
-	command_add_lit(&command, "HGETALL");
-	command_add(&command, name);
-	command_end(&command);
-	redis_connection_append(&admin->connection, command_text(&command));
-	arena_release(&memory);
+/* Runs what was added, in no transaction; the last refusal counts, the others are done. */
+static struct rc run_all(struct redis_admin *admin, struct arena *arena, redisReply ***out)
+{
+	unsigned count = admin->round.count;
+	struct rc rc = OK;
+
+	TRY(redis_round_send(&admin->round, false));
+	TRY(redis_round_receive(&admin->round, arena, out));
+	for (unsigned i = 0; i < count; i++)
+		if ((*out)[i]->type == REDIS_REPLY_ERROR)
+			rc = rc_fail(RC_UNAVAILABLE, "Redis: %s", (*out)[i]->str);
+	return rc;
 }
 
 struct rc redis_admin_metas(struct redis_admin *admin, struct str topic, int32_t partitions,
                             struct meta_row *out)
 {
-	struct rc rc = OK;
+	redisReply **replies = NULL;
 
-	TRY(redis_connection_open(&admin->connection));
+	add_metas(admin, topic, partitions);
+	TRY(run_all(admin, &admin->scratch, &replies));
 	for (int32_t p = 0; p < partitions; p++)
-		ask_meta(admin, topic, p);
-	TRY(redis_connection_send(&admin->connection));
-	for (int32_t p = 0; p < partitions; p++) {
-		redisReply *reply = NULL;
-
-		TRY(redis_connection_receive(&admin->connection, NULL, &reply));
-		if (reply->type == REDIS_REPLY_ERROR)
-			rc = rc_fail(RC_UNAVAILABLE, "Redis: %s", reply->str);
-		else
-			out[p] = row_from(reply);
-		freeReplyObject(reply);
-	}
-	return rc;
+		out[p] = row_from(replies[p]);
+	return OK;
 }
 
 static void take_items(const redisReply *reply, struct arena *arena, struct redis_value *out)
@@ -132,17 +129,6 @@ static void take_items(const redisReply *reply, struct arena *arena, struct redi
 
 /* ---- many keys at one instant -------------------------------------------- */
 
-static void append_lit(struct redis_admin *admin, struct str word)
-{
-	struct command command;
-
-	buf_clear(&admin->commands);
-	command_begin(&command, &admin->commands);
-	command_add(&command, word);
-	command_end(&command);
-	redis_connection_append(&admin->connection, command_text(&command));
-}
-
 /* By form: all of it, a page of it, some of it. */
 static const struct {
 	struct str all, page, some;
@@ -154,68 +140,34 @@ static const struct {
 };
 
 /* part NULL: all of it. */
-static void append_ask(struct redis_admin *admin, const struct redis_ask *ask,
-                       const struct redis_part *part)
+static void add_ask(struct redis_admin *admin, const struct redis_ask *ask,
+                    const struct redis_part *part)
 {
-	struct command command;
+	static const struct str ranks[] = { STR_INIT("0"), STR_INIT("-1"), STR_INIT("WITHSCORES") };
+	struct redis_round *round = &admin->round;
+	char count[20];
 
-	buf_clear(&admin->commands);
-	command_begin(&command, &admin->commands);
-	command_add(&command, !part              ? reads[ask->form].all
-	                      : part->cursor.ptr ? reads[ask->form].page
-	                                         : reads[ask->form].some);
-	command_add_joined(&command, admin->connection.options->prefix, ask->name, STR(""));
-	if (part && part->cursor.ptr) {
-		command_add(&command, part->cursor);
-		command_add_lit(&command, "COUNT");
-		command_add_i64(&command, SCAN_COUNT);
-	} else if (part) {
-		for (unsigned i = 0; i < part->name_count; i++)
-			command_add(&command, part->names[i]);
-	} else if (ask->form == REDIS_SCORES) {
-		command_add_lit(&command, "0");
-		command_add_lit(&command, "-1");
-		command_add_lit(&command, "WITHSCORES");
-	}
-	command_end(&command);
-	redis_connection_append(&admin->connection, command_text(&command));
-}
-
-/* Of a command that was not queued, because memory is full for instance, EXEC says only that there
- * was one. */
-static struct rc receive_exec(struct redis_admin *admin, unsigned commands, struct arena *arena,
-                              redisReply **out)
-{
-	struct rc refused = OK;
-
-	for (unsigned i = 0; i < commands + 1; i++) {
-		redisReply *reply = NULL;
-
-		TRY(redis_connection_receive(&admin->connection, arena, &reply));
-		if (rc_ok(refused) && reply->type == REDIS_REPLY_ERROR)
-			refused = rc_fail(RC_UNAVAILABLE, "Redis: %s", reply->str);
-	}
-	TRY(redis_connection_receive(&admin->connection, arena, out));
-	TRY(refused);
-	if ((*out)->type == REDIS_REPLY_ARRAY && (*out)->elements == commands)
-		return OK;
-	if ((*out)->type == REDIS_REPLY_ERROR)
-		return rc_fail(RC_UNAVAILABLE, "Redis: %s", (*out)->str);
-	return rc_fail(RC_PROTOCOL, "Redis: unexpected reply to EXEC");
+	if (!part)
+		redis_round_add(round, reads[ask->form].all, ask->name, ranks,
+		                ask->form == REDIS_SCORES ? 3 : 0);
+	else if (part->cursor.ptr)
+		redis_round_add(round, reads[ask->form].page, ask->name,
+		                (struct str[]){ part->cursor, STR("COUNT"),
+		                                str_of(count, i64_to_text(SCAN_COUNT, count)) },
+		                3);
+	else
+		redis_round_add(round, reads[ask->form].some, ask->name, part->names,
+		                part->name_count);
 }
 
 static struct rc ask_all(struct redis_admin *admin, struct str topic, int32_t partitions,
                          const struct redis_ask *asks, unsigned count,
                          const struct redis_part *part)
 {
-	TRY(redis_connection_open(&admin->connection));
-	append_lit(admin, STR("MULTI"));
-	for (int32_t p = 0; p < partitions; p++)
-		ask_meta(admin, topic, p);
+	add_metas(admin, topic, partitions);
 	for (unsigned i = 0; i < count; i++)
-		append_ask(admin, &asks[i], part);
-	append_lit(admin, STR("EXEC"));
-	return redis_connection_send(&admin->connection);
+		add_ask(admin, &asks[i], part);
+	return redis_round_send(&admin->round, true);
 }
 
 struct rc redis_admin_ask(struct redis_admin *admin, struct str topic, int32_t partitions,
@@ -228,13 +180,17 @@ struct rc redis_admin_take(struct redis_admin *admin, int32_t partitions,
                            struct meta_row *metas_out, unsigned count, struct arena *arena,
                            struct redis_value *values_out)
 {
-	redisReply *reply = NULL;
+	redisReply **replies = NULL;
 
-	TRY(receive_exec(admin, (unsigned)partitions + count, arena, &reply));
+	TRY(redis_round_receive(&admin->round, arena, &replies));
+	for (unsigned i = 0; i < (unsigned)partitions + count; i++)
+		if (replies[i]->type == REDIS_REPLY_ERROR &&
+		    !redis_is_error(replies[i], STR("WRONGTYPE ")))
+			return rc_fail(RC_UNAVAILABLE, "Redis: %s", replies[i]->str);
 	for (int32_t p = 0; p < partitions; p++)
-		metas_out[p] = row_from(reply->element[p]);
+		metas_out[p] = row_from(replies[p]);
 	for (unsigned i = 0; i < count; i++) {
-		const redisReply *value = reply->element[(unsigned)partitions + i];
+		const redisReply *value = replies[(unsigned)partitions + i];
 
 		values_out[i] = (struct redis_value){ .type = "" };
 		if (value->type == REDIS_REPLY_ERROR)
@@ -265,25 +221,25 @@ struct rc redis_admin_read_part(struct redis_admin *admin, struct str topic, int
 static struct rc scan(struct redis_admin *admin, struct str cursor, struct str beginning,
                       struct arena *arena, redisReply **out)
 {
-	buf_clear(&admin->commands);
-	command_scan(&admin->commands, cursor, admin->connection.options->prefix, beginning,
-	             SCAN_COUNT);
-	TRY(redis_connection_ask(&admin->connection, buf_str(&admin->commands), arena, out));
+	redisReply **replies = NULL;
+
+	redis_round_add_scan(&admin->round, cursor, beginning, SCAN_COUNT);
+	TRY(run_all(admin, arena, &replies));
+	*out = replies[0];
 	if ((*out)->type == REDIS_REPLY_ARRAY && (*out)->elements == 2 &&
 	    (*out)->element[0]->type == REDIS_REPLY_STRING)
 		return OK;
 	return rc_fail(RC_PROTOCOL, "Redis: unexpected reply to SCAN");
 }
 
-struct rc redis_admin_scan_names(struct redis_admin *admin, struct str beginning,
-                                 struct rc (*each)(void *self, struct str name), void *self)
+static struct rc scan_all(struct redis_admin *admin, struct str beginning,
+                          struct rc (*each)(void *self, struct str name), void *self)
 {
-	size_t prefix = admin->connection.options->prefix.len;
+	size_t prefix = admin->round.options->prefix.len;
 	char cursor[32] = "0";
 	struct arena arena;
 	struct rc rc;
 
-	TRY(redis_connection_open(&admin->connection));
 	arena_init(&arena, SCAN_BYTES);
 	do {
 		redisReply *reply = NULL;
@@ -297,6 +253,36 @@ struct rc redis_admin_scan_names(struct redis_admin *admin, struct str beginning
 	} while (rc_ok(rc) && strcmp(cursor, "0") != 0);
 	arena_release(&arena);
 	return rc;
+}
+
+static struct rc read_layout(struct redis_admin *admin, uint64_t *out)
+{
+	*out = 0;
+	arena_clear(&admin->scratch);
+	return admin->round.spread ? redis_spread_layout(admin->round.spread, &admin->scratch, out)
+	                           : OK;
+}
+
+struct rc redis_admin_check_slots(struct redis_admin *admin)
+{
+	uint64_t layout = 0;
+
+	return read_layout(admin, &layout);
+}
+
+/* A key that moves to a master which was scanned before is missed. */
+struct rc redis_admin_scan_names(struct redis_admin *admin, struct str beginning,
+                                 struct rc (*each)(void *self, struct str name), void *self)
+{
+	uint64_t before = 0, after = 0;
+
+	TRY(read_layout(admin, &before));
+	TRY(scan_all(admin, beginning, each, self));
+	TRY(read_layout(admin, &after));
+	if (before != after)
+		return rc_fail(RC_TRY_AGAIN, "Redis: shards changed their master while keys were "
+		                             "listed: run it again");
+	return OK;
 }
 
 struct every {
@@ -322,113 +308,127 @@ struct rc redis_admin_scan(struct redis_admin *admin, void (*each)(void *self, s
 
 /* ---- writing -------------------------------------------------------------- */
 
-static void append_pair(struct redis_admin *admin, const struct write *w, const struct pair *pair)
+static void add_pair(struct redis_admin *admin, const struct write *w, const struct pair *pair)
 {
-	static const struct str verbs[][2] = {
-		[WRITE_VALUE] = { STR_INIT("SET"), STR_INIT("UNLINK") },
-		[WRITE_FIELDS] = { STR_INIT("HSET"), STR_INIT("HDEL") },
-		[WRITE_SCORES] = { STR_INIT("ZADD"), STR_INIT("ZREM") },
-	};
-	bool removed = !pair->value.ptr;
-	struct command command;
+	struct redis_round *round = &admin->round;
+	bool fields = w->kind == WRITE_FIELDS;
 
-	buf_clear(&admin->commands);
-	command_begin(&command, &admin->commands);
-	command_add(&command, verbs[w->kind][removed]);
-	command_add_joined(&command, admin->connection.options->prefix, w->key, STR(""));
-	if (w->kind == WRITE_VALUE) {
-		if (!removed)
-			command_add(&command, pair->value);
-	} else if (removed) {
-		command_add(&command, pair->name);
-	} else {
-		command_add(&command, w->kind == WRITE_FIELDS ? pair->name : pair->value);
-		command_add(&command, w->kind == WRITE_FIELDS ? pair->value : pair->name);
-	}
-	command_end(&command);
-	redis_connection_append(&admin->connection, command_text(&command));
+	if (w->kind == WRITE_VALUE && !pair->value.ptr)
+		redis_round_add(round, STR("UNLINK"), w->key, NULL, 0);
+	else if (w->kind == WRITE_VALUE)
+		redis_round_add(round, STR("SET"), w->key, &pair->value, 1);
+	else if (!pair->value.ptr)
+		redis_round_add(round, fields ? STR("HDEL") : STR("ZREM"), w->key, &pair->name, 1);
+	else if (fields)
+		redis_round_add(round, STR("HSET"), w->key,
+		                (struct str[]){ pair->name, pair->value }, 2);
+	else
+		redis_round_add(round, STR("ZADD"), w->key,
+		                (struct str[]){ pair->value, pair->name }, 2);
 }
 
-/* Sends what was appended; the last refusal counts, the others are done. */
-static struct rc send_all(struct redis_admin *admin, unsigned count)
+static struct rc write_all(struct redis_admin *admin)
 {
-	struct rc rc = OK;
+	redisReply **replies = NULL;
 
-	TRY(redis_connection_send(&admin->connection));
-	for (unsigned i = 0; i < count; i++) {
-		redisReply *reply = NULL;
-
-		TRY(redis_connection_receive(&admin->connection, NULL, &reply));
-		if (reply->type == REDIS_REPLY_ERROR)
-			rc = rc_fail(RC_UNAVAILABLE, "Redis: %s", reply->str);
-		freeReplyObject(reply);
-	}
-	return rc;
+	arena_clear(&admin->scratch);
+	return run_all(admin, &admin->scratch, &replies);
 }
 
 struct rc redis_admin_write(struct redis_admin *admin, const struct write *writes, unsigned count)
 {
-	unsigned sent = 0;
-
-	TRY(redis_connection_open(&admin->connection));
 	for (unsigned i = 0; i < count; i++)
-		for (unsigned n = 0; n < writes[i].pair_count; n++, sent++)
-			append_pair(admin, &writes[i], &writes[i].pairs[n]);
-	return send_all(admin, sent);
+		for (unsigned n = 0; n < writes[i].pair_count; n++)
+			add_pair(admin, &writes[i], &writes[i].pairs[n]);
+	return write_all(admin);
 }
 
-static void append_expiry(struct redis_admin *admin, struct str name, int64_t at_ms)
+struct rc redis_admin_write_partitions(struct redis_admin *admin, struct str topic,
+                                       int32_t partitions)
 {
-	struct command command;
+	struct arena *scratch = &admin->scratch;
 
-	buf_clear(&admin->commands);
-	command_begin(&command, &admin->commands);
-	command_add(&command, at_ms ? STR("EXPIREAT") : STR("PERSIST"));
-	command_add_joined(&command, admin->connection.options->prefix, name, STR(""));
-	if (at_ms)
-		command_add_i64(&command, at_ms / MS_PER_SECOND);
-	command_end(&command);
-	redis_connection_append(&admin->connection, command_text(&command));
+	if (!admin->round.spread)
+		return OK;
+	redis_round_add(
+		&admin->round, STR("HSET"), arena_printf(scratch, "meta:%.*s:0", STR_ARG(topic)),
+		(struct str[]){ STR("partitions"), arena_printf(scratch, "%" PRId32, partitions) },
+		2);
+	return write_all(admin);
 }
 
 struct rc redis_admin_expire(struct redis_admin *admin, const struct str *names, unsigned count,
                              int64_t at_ms)
 {
-	TRY(redis_connection_open(&admin->connection));
+	char text[20];
+	struct str at = str_of(text, i64_to_text(at_ms / MS_PER_SECOND, text));
+
 	for (unsigned i = 0; i < count; i++)
-		append_expiry(admin, names[i], at_ms);
-	return send_all(admin, count);
+		redis_round_add(&admin->round, at_ms ? STR("EXPIREAT") : STR("PERSIST"), names[i],
+		                &at, at_ms ? 1 : 0);
+	return write_all(admin);
 }
 
-/* ---- the server itself ------------------------------------------------------ */
+/* ---- the servers themselves ------------------------------------------------- */
 
-/* One word and perhaps a key; a reply that is no text is empty. */
-static struct rc ask_text(struct redis_admin *admin, struct str word, struct str key,
-                          struct arena *arena, struct str *out)
+/* A reply that is no text is empty. */
+static struct str text_of(const redisReply *reply)
 {
-	struct command command;
-	redisReply *reply = NULL;
+	return reply->type == REDIS_REPLY_STRING || reply->type == REDIS_REPLY_VERB
+	               ? str_of(reply->str, reply->len)
+	               : STR("");
+}
 
-	*out = STR("");
-	TRY(redis_connection_open(&admin->connection));
-	buf_clear(&admin->commands);
-	command_begin(&command, &admin->commands);
-	command_add(&command, word);
-	if (key.ptr)
-		command_add_joined(&command, admin->connection.options->prefix, key, STR(""));
-	command_end(&command);
-	TRY(redis_connection_ask(&admin->connection, command_text(&command), arena, &reply));
-	if (reply->type == REDIS_REPLY_STRING || reply->type == REDIS_REPLY_VERB)
-		*out = str_of(reply->str, reply->len);
+static struct rc ask_info(struct redis_connection *server, struct arena *arena,
+                          struct redis_server *out)
+{
+	redisReply *reply = NULL;
+	struct buf buf;
+
+	buf_init(&buf, arena);
+	command_put(&buf, &STR("INFO"), 1);
+	TRY(redis_connection_open(server));
+	TRY(redis_connection_ask(server, buf_str(&buf), arena, &reply));
+	out->address = server->is_node ? arena_printf(arena, "%s:%d", server->host, server->port)
+	                               : STR("");
+	out->info = text_of(reply);
 	return OK;
 }
 
-struct rc redis_admin_info(struct redis_admin *admin, struct arena *arena, struct str *out)
+struct rc redis_admin_servers(struct redis_admin *admin, struct arena *arena,
+                              struct redis_server **out, unsigned *count)
 {
-	return ask_text(admin, STR("INFO"), str_of(NULL, 0), arena, out);
+	struct redis_nodes *nodes = &admin->round.nodes;
+	bool cluster = admin->round.options->cluster;
+
+	redis_round_forget(&admin->round);
+	if (cluster)
+		TRY(redis_nodes_map(nodes));
+	*count = cluster ? nodes->owning : 1;
+	if (*count == 0)
+		return rc_fail(RC_UNAVAILABLE, "Redis: the cluster has no master with slots");
+	*out = arena_alloc(arena, *count * sizeof(**out));
+	for (unsigned i = 0; i < *count; i++)
+		TRY(ask_info(cluster ? nodes->all[i] : &nodes->first, arena, &(*out)[i]));
+	return OK;
 }
 
 struct rc redis_admin_store(struct redis_admin *admin, struct arena *arena, struct str *out)
 {
-	return ask_text(admin, STR("GET"), STR("store"), arena, out);
+	redisReply **replies = NULL;
+
+	*out = STR("");
+	redis_round_add(&admin->round, STR("GET"), STR("store"), NULL, 0);
+	TRY(run_all(admin, arena, &replies));
+	*out = text_of(replies[0]);
+	return OK;
+}
+
+struct rc redis_admin_name(struct redis_admin *admin, struct str name, struct arena *arena,
+                           struct str *out)
+{
+	if (admin->round.spread)
+		return redis_spread_name(admin->round.spread, name, arena, out);
+	*out = arena_join(arena, (struct str[]){ admin->round.options->prefix, name }, 2);
+	return OK;
 }

@@ -2,9 +2,12 @@
 /*
  * What tools ask Redis: how the shards stand, and what keys hold.
  *
- * One blocking connection, opened by the first question and again after trouble.
+ * Keys are named as a single Redis has them, also in a cluster (redis_spread.h). There "of one
+ * instant" holds shard by shard: what a shard wrote is read together with its meta.
+ *
+ * Blocking connections, opened by the first question and again after trouble.
  * Failures are RC_UNAVAILABLE or RC_REFUSED with words for a person. Nothing here
- * writes but redis_admin_write() and redis_admin_expire(), and the function library where it is
+ * writes but what is named so, redis_admin_expire(), and the function library where it is
  * missing. Not thread-safe.
  */
 #ifndef TALLY_ADAPTERS_REDIS_ADMIN_H
@@ -76,11 +79,22 @@ struct rc redis_admin_ask(struct redis_admin *, struct str topic, int32_t partit
                           const struct redis_ask *, unsigned count);
 struct rc redis_admin_take(struct redis_admin *, int32_t partitions, struct meta_row *metas_out,
                            unsigned count, struct arena *, struct redis_value *values_out);
-/* What INFO says. */
-struct rc redis_admin_info(struct redis_admin *, struct arena *, struct str *out);
+/* The single Redis, or a master of the cluster. */
+struct redis_server {
+	struct str address; /* of a master; else empty */
+	struct str info;    /* what INFO says */
+};
+/* There is at least one. */
+struct rc redis_admin_servers(struct redis_admin *, struct arena *, struct redis_server **out,
+                              unsigned *count);
+/* RC_TRY_AGAIN: the slot of a shard is moving. */
+struct rc redis_admin_check_slots(struct redis_admin *);
+/* A key's whole name. In a cluster Redis is asked, and "*" stands for any partition. */
+struct rc redis_admin_name(struct redis_admin *, struct str name, struct arena *, struct str *out);
 /* The name of the store (redis_contact.h); empty: it has none. */
 struct rc redis_admin_store(struct redis_admin *, struct arena *, struct str *out);
-/* Calls for every key with the prefix, its name without it; some may come more than once. */
+/* Calls for every key with the prefix, its name without it; some may come more than once.
+ * RC_TRY_AGAIN: a cluster was being resharded, so that some may be left out. */
 struct rc redis_admin_scan(struct redis_admin *, void (*each)(void *self, struct str name),
                            void *self);
 /* The same for names that begin so. It may ask Redis for more; what it fails with ends the scan. */
@@ -92,5 +106,7 @@ struct rc redis_admin_expire(struct redis_admin *, const struct str *names, unsi
                              int64_t at_ms);
 /* Writes values one after the other, in no transaction: for keys that no worker owns. */
 struct rc redis_admin_write(struct redis_admin *, const struct write *, unsigned count);
+/* Before that, under a prefix where no worker ever wrote: in a cluster keys are found by it. */
+struct rc redis_admin_write_partitions(struct redis_admin *, struct str topic, int32_t partitions);
 
 #endif

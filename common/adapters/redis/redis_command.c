@@ -86,6 +86,15 @@ void command_add_i64(struct command *c, int64_t number)
 	command_add(c, str_of(text, i64_to_text(number, text)));
 }
 
+void command_put(struct buf *buf, const struct str *words, unsigned count)
+{
+	struct command c;
+
+	command_begin_counted(&c, buf, count);
+	for (unsigned i = 0; i < count; i++)
+		command_add(&c, words[i]);
+}
+
 /* In a pattern some bytes mean something. */
 static void put_literally(struct buf *pattern, struct str s)
 {
@@ -96,14 +105,16 @@ static void put_literally(struct buf *pattern, struct str s)
 	}
 }
 
-void command_scan(struct buf *buf, struct str cursor, struct str prefix, struct str name,
-                  int64_t count)
+void command_scan(struct buf *buf, struct str cursor, struct str prefix, bool tagged,
+                  struct str name, int64_t count)
 {
 	struct command c;
 	struct buf pattern;
 
 	buf_init(&pattern, NULL);
 	put_literally(&pattern, prefix);
+	if (tagged)
+		buf_put_lit(&pattern, "{*}");
 	put_literally(&pattern, name);
 	buf_put_char(&pattern, '*');
 	command_begin_counted(&c, buf, 6);

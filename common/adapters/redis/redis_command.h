@@ -26,8 +26,10 @@ void command_add(struct command *, struct str);
 void command_add_joined(struct command *, struct str, struct str, struct str);
 void command_add_i64(struct command *, int64_t);
 void command_end(struct command *);
-/* A whole SCAN, counted, of the keys that begin with prefix and name. */
-void command_scan(struct buf *, struct str cursor, struct str prefix, struct str name,
+/* A whole command, counted. */
+void command_put(struct buf *, const struct str *words, unsigned count);
+/* A whole SCAN, counted, of the keys that begin with prefix, a tag or none, and name. */
+void command_scan(struct buf *, struct str cursor, struct str prefix, bool tagged, struct str name,
                   int64_t count);
 /* Valid until the buffer grows. */
 struct str command_text(const struct command *);

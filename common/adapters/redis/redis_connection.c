@@ -18,8 +18,8 @@
 #include "common/adapters/redis/redis_library.h"
 #include "common/adapters/redis/redis_reply.h"
 #include "common/adapters/redis/redis_tls.h"
-#include "common/adapters/redis/redis_url.h"
 #include "common/adapters/system_clock.h"
+#include "common/base/hash.h"
 #include "common/base/log.h"
 #include "common/base/memory.h"
 
@@ -33,6 +33,23 @@ void redis_options_default(struct redis_options *options)
 {
 	options->connect_timeout_ms = 1000;
 	options->command_timeout_ms = 5000;
+	options->look_ms = 1000;
+}
+
+struct rc redis_options_check_cluster(const struct redis_options *options)
+{
+	struct redis_url url;
+
+	if (!options->cluster)
+		return OK;
+	TRY(redis_url_parse(options->url, &url));
+	if (url.is_unix || url.db)
+		return rc_fail(RC_CONFIG, "with redis.mode = cluster, redis.url must name host and "
+		                          "port of a node, and no database but 0");
+	if (str_find(options->prefix, '{') < options->prefix.len)
+		return rc_fail(RC_CONFIG, "with redis.mode = cluster, the prefix of keys must not "
+		                          "contain {, which would decide their slot");
+	return OK;
 }
 
 struct rc redis_options_check(const struct redis_options *options)
@@ -45,7 +62,7 @@ struct rc redis_options_check(const struct redis_options *options)
 	if (!url.tls && (options->tls_ca || options->tls_cert || options->tls_server_name))
 		return rc_fail(RC_CONFIG,
 		               "TLS settings are given, but the Redis URL is not rediss://");
-	return OK;
+	return redis_options_check_cluster(options);
 }
 
 void redis_connection_init(struct redis_connection *c, const struct redis_options *options)
@@ -104,13 +121,16 @@ struct rc redis_connection_send(struct redis_connection *c)
 	return OK;
 }
 
+bool redis_is_error(const redisReply *reply, struct str beginning)
+{
+	return reply->type == REDIS_REPLY_ERROR &&
+	       str_starts(str_of(reply->str, reply->len), beginning);
+}
+
 /* Is the server a replica? MASTERDOWN: one that lost its primary. */
 static bool is_of_replica(const redisReply *reply)
 {
-	struct str words = str_of(reply->str, reply->len);
-
-	return reply->type == REDIS_REPLY_ERROR &&
-	       (str_starts(words, STR("READONLY ")) || str_starts(words, STR("MASTERDOWN ")));
+	return redis_is_error(reply, STR("READONLY ")) || redis_is_error(reply, STR("MASTERDOWN "));
 }
 
 struct rc redis_connection_receive(struct redis_connection *c, struct arena *arena,
@@ -158,20 +178,26 @@ struct rc redis_connection_ask(struct redis_connection *c, struct str command, s
 	return OK;
 }
 
+struct rc redis_connection_ask_all(struct redis_connection *c, struct str commands, unsigned count,
+                                   struct arena *arena, redisReply **answers_out)
+{
+	redis_connection_append(c, commands);
+	TRY(redis_connection_send(c));
+	for (unsigned i = 0; i < count; i++)
+		TRY(redis_connection_receive(c, arena, &answers_out[i]));
+	return OK;
+}
+
 /* One command of some words. */
 static struct rc ask_words(struct redis_connection *c, const struct str *words, unsigned count,
                            redisReply **out)
 {
-	struct command command;
 	struct buf buf;
 	struct rc rc;
 
 	buf_init(&buf, NULL);
-	command_begin(&command, &buf);
-	for (unsigned i = 0; i < count; i++)
-		command_add(&command, words[i]);
-	command_end(&command);
-	rc = redis_connection_ask(c, command_text(&command), NULL, out);
+	command_put(&buf, words, count);
+	rc = redis_connection_ask(c, buf_str(&buf), NULL, out);
 	buf_release(&buf);
 	return rc;
 }
@@ -288,7 +314,15 @@ static struct rc log_in(struct redis_connection *c, const struct redis_url *url)
 	return OK;
 }
 
-static struct rc check_info(const struct redis_connection *c, struct str info)
+struct rc redis_fail_mode(const struct redis_options *options)
+{
+	if (options->cluster)
+		return rc_fail(RC_REFUSED, "Redis does not run in cluster mode: set redis.mode = "
+		                           "single, or point redis.url to a node of the cluster");
+	return rc_fail(RC_REFUSED, "Redis runs in cluster mode: set redis.mode = cluster");
+}
+
+static struct rc check_info(struct redis_connection *c, struct str info)
 {
 	struct str version = redis_info_line(info, STR("redis_version:"));
 	struct str policy = redis_info_line(info, STR("maxmemory_policy:"));
@@ -304,8 +338,9 @@ static struct rc check_info(const struct redis_connection *c, struct str info)
 		               "Redis has maxmemory-policy %.*s and would evict state: set it to "
 		               "noeviction",
 		               STR_ARG(policy));
-	if (str_eq_c(redis_info_line(info, STR("cluster_enabled:")), "1"))
-		return rc_fail(RC_REFUSED, "Redis runs in cluster mode, which is not supported");
+	if (str_eq_c(redis_info_line(info, STR("cluster_enabled:")), "1") != c->options->cluster)
+		return redis_fail_mode(c->options);
+	c->server = hash64(redis_info_line(info, STR("run_id:")));
 	if (c->writes && str_eq_c(redis_info_line(info, STR("role:")), "slave"))
 		return rc_fail(RC_UNAVAILABLE,
 		               "this Redis is a replica and accepts no writes: redis.url must "
@@ -377,6 +412,13 @@ static struct rc open_now(struct redis_connection *c)
 	struct redis_url url;
 
 	TRY(redis_url_parse(c->options->url, &url));
+	TRY(redis_options_check_cluster(c->options));
+	if (c->is_node) {
+		memcpy(url.host, c->host, sizeof(url.host));
+		url.port = c->port;
+	}
+	memcpy(c->host, url.host, sizeof(c->host));
+	c->port = url.port;
 	TRY(connect_to(c, &url));
 	if (url.tls)
 		TRY(redis_tls_start(c->options, c->context, url.host));
@@ -408,10 +450,15 @@ static void say_refusal(struct redis_connection *c)
 	log_warn("redis_not_connected", LOG_TEXT("text", c->words), LOG_END);
 }
 
-struct rc redis_connection_open(struct redis_connection *c)
+void redis_connection_close_if_stale(struct redis_connection *c)
 {
 	if (c->context && (c->outdated || is_stale(c->context)))
 		redis_connection_close(c);
+}
+
+struct rc redis_connection_open(struct redis_connection *c)
+{
+	redis_connection_close_if_stale(c);
 	if (c->context)
 		return OK;
 	if (system_now_ms() - c->refused_ms < REFUSED_PAUSE_MS)
@@ -419,6 +466,7 @@ struct rc redis_connection_open(struct redis_connection *c)
 	c->refused = open_now(c);
 	if (rc_ok(c->refused)) {
 		c->said_ms = 0;
+		c->openings++;
 		log_info("redis_connected", LOG_END);
 		return OK;
 	}
@@ -436,7 +484,8 @@ enum redis_error redis_error_kind(struct str words)
 		STR_INIT("OOM "),        STR_INIT("READONLY "),    STR_INIT("LOADING "),
 		STR_INIT("NOREPLICAS "), STR_INIT("BUSY "),        STR_INIT("MISCONF "),
 		STR_INIT("MASTERDOWN "), STR_INIT("CLUSTERDOWN "), STR_INIT("TRYAGAIN "),
-		STR_INIT("NOAUTH "),     STR_INIT("NOPERM "),
+		STR_INIT("NOAUTH "),     STR_INIT("NOPERM "),      STR_INIT("MOVED "),
+		STR_INIT("ASK "),
 	};
 
 	/* Redis adds " script: <function>, on <place>" to what happened within one. */

@@ -15,13 +15,19 @@
 #include <hiredis/hiredis.h>
 
 #include "common/adapters/redis/redis_store.h"
+#include "common/adapters/redis/redis_url.h"
 #include "common/base/limits.h"
 
 struct host_lookup;
 
 struct redis_connection {
 	const struct redis_options *options;
-	bool writes;                /* a replica is refused; set it after init */
+	bool writes;               /* a replica is refused; set it after init */
+	bool is_node;              /* of a cluster: host and port count, not the URL's */
+	char host[URL_PART_BYTES]; /* of any other: the URL's, once it was opened */
+	int port;
+	uint32_t openings;          /* so far */
+	uint64_t server;            /* stands for its process; not known where it only reads */
 	redisContext *context;      /* NULL: not open */
 	bool outdated;              /* it answered as a replica does */
 	struct host_lookup *lookup; /* of a name that is not answered yet */
@@ -37,6 +43,8 @@ void redis_connection_release(struct redis_connection *);
 /* Makes sure that it is open, noticing one that the other side has closed. */
 struct rc redis_connection_open(struct redis_connection *);
 void redis_connection_close(struct redis_connection *);
+/* The first half of opening. */
+void redis_connection_close_if_stale(struct redis_connection *);
 
 /* Appends to what is to be sent; sends all; reads the next answer, which lives in the arena or,
  * without one, is the caller's to free. A failure closes the connection. */
@@ -47,9 +55,17 @@ struct rc redis_connection_receive(struct redis_connection *, struct arena *or_n
 /* The three together, for one command. An error answer is a failure (RC_PROTOCOL). */
 struct rc redis_connection_ask(struct redis_connection *, struct str command, struct arena *or_null,
                                redisReply **out);
+/* The same for so many commands. Errors are answers like any other. */
+struct rc redis_connection_ask_all(struct redis_connection *, struct str commands, unsigned count,
+                                   struct arena *, redisReply **answers_out);
 
 /* Puts our library in place of whatever has its name. */
 struct rc redis_connection_load_library(struct redis_connection *);
+
+/* Is it an error answer that begins so? */
+bool redis_is_error(const redisReply *, struct str beginning);
+/* Fails with words for a server that is not what redis.mode says. */
+struct rc redis_fail_mode(const struct redis_options *);
 
 /* What an error answer means for a command. */
 enum redis_error {

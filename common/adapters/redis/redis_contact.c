@@ -12,7 +12,8 @@
 
 #include "common/adapters/lane.h"
 #include "common/adapters/redis/redis_command.h"
-#include "common/adapters/redis/redis_connection.h"
+#include "common/adapters/redis/redis_nodes.h"
+#include "common/adapters/redis/redis_place.h"
 #include "common/adapters/system_clock.h"
 #include "common/base/memory.h"
 #include "common/base/must.h"
@@ -21,10 +22,13 @@
 #define LOOK_AGAIN_MS 200 /* while it does not answer; a refusal does not pass so soon */
 #define SLOW_MS 1000      /* a look that takes longer is told of before its end */
 #define MEMORY_MS 10000   /* its memory changes slowly */
+#define PERMILLE 1000
 
 struct redis_contact {
 	struct redis_options options;
-	struct redis_connection connection;
+	struct redis_nodes nodes;
+	unsigned slot;                       /* of the name's key */
+	struct redis_connection *connection; /* to the server that has it */
 	struct lane lane;
 	struct buf buf;
 	char name[STORE_NAME_BYTES]; /* as it was found last, or as we would call it */
@@ -40,11 +44,6 @@ static struct str text_of(const redisReply *reply)
 	return reply->str ? str_of(reply->str, reply->len) : STR("");
 }
 
-static bool is_error(const redisReply *reply, struct str beginning)
-{
-	return reply->type == REDIS_REPLY_ERROR && str_starts(text_of(reply), beginning);
-}
-
 /* ---- the role ---- */
 
 /* A login that may not ask for the role can still write. */
@@ -58,7 +57,7 @@ static struct rc check_role(struct redis_contact *c)
 	command_begin(&command, &c->buf);
 	command_add_lit(&command, "ROLE");
 	command_end(&command);
-	rc = redis_connection_ask(&c->connection, command_text(&command), NULL, &reply);
+	rc = redis_connection_ask(c->connection, command_text(&command), NULL, &reply);
 	if (!rc_ok(rc))
 		return rc.code == RC_PROTOCOL ? OK : rc;
 	if (reply->type == REDIS_REPLY_ARRAY && reply->elements > 0 &&
@@ -81,7 +80,7 @@ static void begin(struct redis_contact *c, struct command *command, struct str w
 static void send_later(struct redis_contact *c, struct command *command)
 {
 	command_end(command);
-	redis_connection_append(&c->connection, command_text(command));
+	redis_connection_append(c->connection, command_text(command));
 }
 
 static void add_key(const struct redis_contact *c, struct command *command)
@@ -105,17 +104,21 @@ static struct rc read_name(struct redis_contact *c, bool *there)
 			add_key(c, &command);
 		send_later(c, &command);
 	}
-	TRY(redis_connection_send(&c->connection));
+	TRY(redis_connection_send(c->connection));
 	for (unsigned i = 0; i < 3; i++) {
 		if (found)
 			freeReplyObject(found);
 		found = NULL;
-		TRY(redis_connection_receive(&c->connection, NULL, &found));
+		TRY(redis_connection_receive(c->connection, NULL, &found));
 	}
 	*there = found->type == REDIS_REPLY_STRING;
 	if (*there)
 		snprintf(c->name, sizeof(c->name), "%.*s", STR_ARG(text_of(found)));
-	else if (is_error(found, STR("LOADING ")) || is_error(found, STR("MASTERDOWN ")))
+	else if (redis_is_error(found, STR("MOVED ")))
+		rc = rc_fail(RC_TRY_AGAIN, "Redis: %s", found->str);
+	else if (redis_is_error(found, STR("LOADING ")) ||
+	         redis_is_error(found, STR("MASTERDOWN ")) ||
+	         redis_is_error(found, STR("CLUSTERDOWN ")))
 		rc = rc_fail(RC_UNAVAILABLE, "Redis: %s", found->str);
 	else if (found->type == REDIS_REPLY_ERROR)
 		rc = rc_fail(RC_REFUSED, "Redis: %s", found->str);
@@ -137,11 +140,11 @@ static struct rc write_name(struct redis_contact *c, bool *written)
 		}
 		send_later(c, &command);
 	}
-	TRY(redis_connection_send(&c->connection));
+	TRY(redis_connection_send(c->connection));
 	for (unsigned i = 0; i < 3; i++) {
 		redisReply *reply = NULL;
 
-		TRY(redis_connection_receive(&c->connection, NULL, &reply));
+		TRY(redis_connection_receive(c->connection, NULL, &reply));
 		*written = reply->type == REDIS_REPLY_ARRAY;
 		freeReplyObject(reply);
 	}
@@ -159,8 +162,8 @@ static void make_name(struct redis_contact *c)
 	         random);
 }
 
-/* A Redis that is full, or a login that may not, leaves it without a name: that keeps nobody from
- * work. */
+/* A Redis that is full, a login that may not, or a slot that moves leaves it without a name: that
+ * keeps nobody from work. */
 static struct rc learn_name(struct redis_contact *c, bool *known)
 {
 	struct rc rc = read_name(c, known);
@@ -181,33 +184,69 @@ static struct rc learn_name(struct redis_contact *c, bool *known)
 /* ---- looking ---- */
 
 /* A login that may not ask can still write. */
-static struct rc look_at_memory(struct redis_contact *c)
+static struct rc ask_memory(struct redis_contact *c, struct redis_connection *server,
+                            struct redis_memory *out)
 {
-	struct command command;
 	redisReply *reply = NULL;
 	struct rc rc;
 
-	if (system_now_ms() < c->memory_ms)
-		return OK;
-	c->memory_ms = system_now_ms() + MEMORY_MS;
-	begin(c, &command, STR("INFO"));
-	command_add_lit(&command, "memory");
-	command_end(&command);
-	rc = redis_connection_ask(&c->connection, command_text(&command), NULL, &reply);
+	buf_clear(&c->buf);
+	command_put(&c->buf, (struct str[]){ STR("INFO"), STR("memory") }, 2);
+	rc = redis_connection_ask(server, buf_str(&c->buf), NULL, &reply);
 	if (!rc_ok(rc))
 		return rc.code == RC_PROTOCOL ? OK : rc;
-	c->memory = redis_info_memory(text_of(reply));
+	*out = redis_info_memory(text_of(reply));
 	freeReplyObject(reply);
 	return OK;
 }
 
-static struct rc look(struct redis_contact *c, bool *named)
+static int64_t used_permille(struct redis_memory memory)
+{
+	return memory.limit_bytes > 0 ? memory.used_bytes * PERMILLE / memory.limit_bytes : 0;
+}
+
+/* Of a cluster the fullest master that answers counts: it stops its shards first. */
+static struct rc look_at_memory(struct redis_contact *c)
+{
+	if (system_now_ms() < c->memory_ms)
+		return OK;
+	c->memory_ms = system_now_ms() + MEMORY_MS;
+	TRY(ask_memory(c, c->connection, &c->memory));
+	for (unsigned i = 0; i < c->nodes.owning; i++) {
+		struct redis_connection *master = c->nodes.all[i];
+		struct redis_memory memory = { 0 };
+
+		if (master == c->connection)
+			continue;
+		if (!rc_ok(redis_connection_open(master)) || !rc_ok(ask_memory(c, master, &memory)))
+			c->nodes.stale = true;
+		if (used_permille(memory) > used_permille(c->memory))
+			c->memory = memory;
+	}
+	return OK;
+}
+
+/* RC_TRY_AGAIN: another master has the name now. */
+static struct rc look_once(struct redis_contact *c, bool *named)
 {
 	*named = false;
-	TRY(redis_connection_open(&c->connection));
-	TRY(check_role(c));
+	TRY(redis_nodes_open(&c->nodes, c->slot, &c->connection));
+	if (!c->options.cluster) /* there a replica says MOVED */
+		TRY(check_role(c));
 	TRY(look_at_memory(c));
 	return learn_name(c, named);
+}
+
+static struct rc look(struct redis_contact *c, bool *named)
+{
+	struct rc rc = look_once(c, named);
+
+	if (rc.code == RC_TRY_AGAIN && c->options.cluster) {
+		TRY(redis_nodes_map_from(&c->nodes, c->connection));
+		rc = look_once(c, named);
+	}
+	c->nodes.stale = c->nodes.stale || !rc_ok(rc);
+	return rc;
 }
 
 static void serve(void *self, struct job *list)
@@ -256,9 +295,10 @@ struct rc redis_contact_new(const struct redis_options *options, struct redis_co
 	c = memory_new(sizeof(*c));
 	c->options = *options;
 	c->standing = (struct redis_standing){ .words = "Redis has not answered yet" };
-	redis_connection_init(&c->connection, &c->options);
-	c->connection.writes = true;
+	redis_nodes_init(&c->nodes, &c->options, true);
 	buf_init(&c->buf, NULL);
+	buf_printf(&c->buf, "%.*sstore", STR_ARG(options->prefix));
+	c->slot = redis_slot(buf_str(&c->buf));
 	must(pthread_mutex_init(&c->lock, NULL) == 0);
 	rc = lane_start(&c->lane, "redis-contact", serve, c);
 	if (!rc_ok(rc)) {
@@ -275,7 +315,7 @@ void redis_contact_free(struct redis_contact *c)
 	if (!c)
 		return;
 	lane_stop(&c->lane);
-	redis_connection_release(&c->connection);
+	redis_nodes_release(&c->nodes);
 	buf_release(&c->buf);
 	pthread_mutex_destroy(&c->lock);
 	free(c);

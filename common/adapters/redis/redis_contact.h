@@ -3,10 +3,10 @@
  * Can this process use Redis, and which one is it? Looked at every second, on a thread
  * and a connection of its own.
  *
- * A store is a Redis with a prefix. Its name is a random text under the key `store`
+ * A store is a Redis, or a cluster, with a prefix. Its name is a random text under the key `store`
  * there, which the first worker writes; a worker that finds it gone writes the name it
- * knows again, so an emptied or restored Redis keeps its name. Names sort by age. Options
- * are borrowed.
+ * knows again, so an emptied or restored Redis keeps its name. Names sort by age. A cluster
+ * answers if the master of that key does. Options are borrowed.
  */
 #ifndef TALLY_ADAPTERS_REDIS_CONTACT_H
 #define TALLY_ADAPTERS_REDIS_CONTACT_H
@@ -22,7 +22,7 @@ struct redis_standing {
 	char words[CONTACT_WORDS_BYTES]; /* why not; "" */
 	int64_t answered_ms;             /* when it answered last, monotonic; 0: never */
 	char store[STORE_NAME_BYTES];    /* ""; not known, as where our login may not read it */
-	struct redis_memory memory;      /* of the last ten seconds */
+	struct redis_memory memory;      /* of the last ten seconds; of the fullest master */
 };
 
 struct redis_contact;

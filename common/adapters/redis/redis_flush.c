@@ -315,8 +315,7 @@ static bool is_shared(const struct group *group)
 
 static bool is_type_error(const redisReply *reply)
 {
-	return reply->type == REDIS_REPLY_ERROR &&
-	       str_starts(str_of(reply->str, reply->len), STR("WRONGTYPE "));
+	return redis_is_error(reply, STR("WRONGTYPE "));
 }
 
 /* Reads that answer next to nothing, and an error where the type is another. */
@@ -423,13 +422,14 @@ static enum redis_flush_end compare(struct redis_connection *connection, const s
 	command_add_lit(&c, "cursor");
 	command_add_lit(&c, "claimer");
 	command_add_lit(&c, "claim");
-	put_trials(e, flush);
+	if (!e->options->cluster)
+		put_trials(e, flush);
 	redis_connection_append(connection, buf_str(e->buf));
 	buf_clear(e->buf);
 	if (rc_ok(redis_connection_send(connection)) &&
 	    rc_ok(redis_connection_receive(connection, NULL, &watched)) &&
 	    rc_ok(redis_connection_receive(connection, NULL, &found))) {
-		struct rc trials = finish_trials(connection, e);
+		struct rc trials = e->options->cluster ? OK : finish_trials(connection, e);
 
 		end = judge(e, flush, watched, found);
 		if (end == REDIS_FLUSH_DONE)
@@ -454,8 +454,9 @@ static void unwatch(struct redis_connection *connection, struct encoding *e)
 	buf_clear(e->buf);
 }
 
-struct rc redis_tear(struct redis_connection *connection, int32_t partition)
+struct rc redis_tear(const struct redis_route *route, int32_t partition)
 {
+	struct redis_connection *connection = route->connection;
 	redisReply *reply = NULL;
 	struct command c;
 	struct buf buf;
@@ -464,7 +465,7 @@ struct rc redis_tear(struct redis_connection *connection, int32_t partition)
 	buf_init(&buf, NULL);
 	command_begin_counted(&c, &buf, 4);
 	command_add_lit(&c, "HSET");
-	redis_add_meta_key(&c, connection->options, partition);
+	redis_add_meta_key(&c, route->options, partition);
 	command_add_lit(&c, "cursor");
 	command_add_lit(&c, "torn");
 	redis_connection_append(connection, buf_str(&buf));
@@ -515,11 +516,12 @@ static enum redis_flush_end finish(struct redis_connection *connection, unsigned
 
 /* That the meta changed does not say that R did: another field of it is no reason to give the shard
  * up, so it is compared again. */
-enum redis_flush_end redis_flush_run(struct redis_connection *connection, const struct flush *flush,
+enum redis_flush_end redis_flush_run(const struct redis_route *route, const struct flush *flush,
                                      const struct claim *ours, struct buf *buf,
                                      struct arena *scratch)
 {
-	struct encoding e = { .buf = buf, .options = connection->options, .scratch = scratch };
+	struct redis_connection *connection = route->connection;
+	struct encoding e = { .buf = buf, .options = route->options, .scratch = scratch };
 
 	gather(&e, flush);
 	for (unsigned i = 0; i < ATTEMPTS; i++) {

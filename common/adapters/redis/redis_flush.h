@@ -10,7 +10,8 @@
  * all of it or nothing. Only a key that someone else gave another type fails half
  * way: then R is to be set to `torn`, and the shard is built anew, which removes the
  * key. It would not remove one that several shards write (boards, asof), and meet it
- * again for ever: those are tried together with R, before anything is written.
+ * again for ever: those are tried together with R, before anything is written. In a
+ * cluster no key is shared.
  *
  * Writes of one key are gathered, so that one HSET, ZADD or MSET takes many pairs. A
  * field, member or value is to be named once a flush; should it be twice, the later
@@ -20,9 +21,8 @@
 #define TALLY_ADAPTERS_REDIS_FLUSH_H
 
 #include "common/adapters/redis/redis_command.h"
-#include "common/adapters/redis/redis_connection.h"
 #include "common/adapters/redis/redis_request.h"
-#include "common/adapters/redis/redis_store.h"
+#include "common/adapters/redis/redis_router.h"
 
 /* How a flush ended. */
 enum redis_flush_end {
@@ -32,13 +32,13 @@ enum redis_flush_end {
 	REDIS_FLUSH_IN_DOUBT, /* executed, or not */
 	REDIS_FLUSH_HALF,     /* a write was refused, and R says nothing of it: redis_tear() */
 };
-/* Runs it on an open connection; buf and scratch are for its own use. A release is left out where
+/* Runs it; buf and scratch are for its own use. A release is left out where
  * the meta has another claim than ours. */
-enum redis_flush_end redis_flush_run(struct redis_connection *, const struct flush *,
+enum redis_flush_end redis_flush_run(const struct redis_route *, const struct flush *,
                                      const struct claim *ours, struct buf *, struct arena *scratch);
 /* Sets R to `torn`, whoever owns the shard by now: what stands in Redis is wrong. Nobody may learn
  * of the half flush before that is done, for R would be believed. */
-struct rc redis_tear(struct redis_connection *, int32_t partition);
+struct rc redis_tear(const struct redis_route *, int32_t partition);
 /* Fails with words for a meta that someone else gave another type. */
 struct rc redis_fail_meta_type(const struct redis_options *, int32_t partition);
 

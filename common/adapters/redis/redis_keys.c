@@ -35,6 +35,8 @@ const struct redis_field redis_meta_fields[] = {
 	OTHER("tried", "offsets", "Offsets that were being tried at the latest crash."),
 	NUMBER("tries", tries, "deaths",
 	       "Consecutive crashes at exactly these offsets; a single record is poison after 3."),
+	OTHER("strays", "integer",
+	      "In a cluster: keys of the shard's slot that other masters had at its last rebuild."),
 	{ .name = { NULL, 0 } },
 };
 

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Commands are collected in one buffer and sent together; a round that cannot be
- * sent is dropped, never kept for later.
+ * A round that cannot be sent is dropped, never kept for later.
  */
 #include "common/adapters/redis/redis_reader.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "common/adapters/redis/redis_command.h"
-#include "common/adapters/redis/redis_connection.h"
+#include "common/adapters/redis/redis_round.h"
 #include "common/adapters/system_clock.h"
 #include "common/base/memory.h"
 
@@ -19,9 +17,7 @@
 
 struct redis_reader {
 	struct redis_options options;
-	struct redis_connection connection;
-	struct buf commands;
-	unsigned count;
+	struct redis_round round;
 	int64_t failed_ms; /* when a round failed last; INT64_MIN: the last one did not */
 	struct rc failed;
 	char words[RC_TEXT_BYTES];
@@ -40,8 +36,7 @@ struct redis_reader *redis_reader_new(const struct redis_options *options)
 	reader->options.reads_only = true;
 	reader->options.connect_timeout_ms = at_most(options->connect_timeout_ms, CONNECT_MS_MOST);
 	reader->options.command_timeout_ms = at_most(options->command_timeout_ms, COMMAND_MS_MOST);
-	redis_connection_init(&reader->connection, &reader->options);
-	buf_init(&reader->commands, NULL);
+	redis_round_init(&reader->round, &reader->options);
 	return reader;
 }
 
@@ -49,29 +44,20 @@ void redis_reader_free(struct redis_reader *reader)
 {
 	if (!reader)
 		return;
-	redis_connection_release(&reader->connection);
-	buf_release(&reader->commands);
+	redis_round_release(&reader->round);
 	free(reader);
 }
 
 unsigned redis_reader_add(struct redis_reader *reader, const char *verb, struct str key,
                           const struct str *more, unsigned count)
 {
-	struct command command;
-
-	command_begin_counted(&command, &reader->commands, 2 + count);
-	command_add(&command, str_from_c(verb));
-	command_add_joined(&command, reader->options.prefix, key, STR(""));
-	for (unsigned i = 0; i < count; i++)
-		command_add(&command, more[i]);
-	return reader->count++;
+	return redis_round_add(&reader->round, str_from_c(verb), key, more, count);
 }
 
 unsigned redis_reader_add_scan(struct redis_reader *reader, struct str cursor, struct str name,
                                int64_t count)
 {
-	command_scan(&reader->commands, cursor, reader->options.prefix, name, count);
-	return reader->count++;
+	return redis_round_add_scan(&reader->round, cursor, name, count);
 }
 
 struct str redis_reader_prefix(const struct redis_reader *reader)
@@ -101,15 +87,15 @@ static void take(const redisReply *reply, struct arena *arena, struct redis_answ
 static struct rc ask_now(struct redis_reader *reader, struct arena *arena,
                          struct redis_answer *answers)
 {
+	unsigned count = reader->round.count;
+	redisReply **replies = NULL;
 	struct rc rc = OK;
 
-	TRY(redis_connection_open(&reader->connection));
-	redis_connection_append(&reader->connection, buf_str(&reader->commands));
-	TRY(redis_connection_send(&reader->connection));
-	for (unsigned i = 0; i < reader->count; i++) {
-		redisReply *reply = NULL;
+	TRY(redis_round_send(&reader->round, false));
+	TRY(redis_round_receive(&reader->round, arena, &replies));
+	for (unsigned i = 0; i < count; i++) {
+		const redisReply *reply = replies[i];
 
-		TRY(redis_connection_receive(&reader->connection, arena, &reply));
 		if (reply->type == REDIS_REPLY_ERROR)
 			rc = rc_fail(str_starts(str_from_c(reply->str), STR("LOADING"))
 			                     ? RC_UNAVAILABLE
@@ -123,14 +109,14 @@ static struct rc ask_now(struct redis_reader *reader, struct arena *arena,
 
 void redis_reader_forget(struct redis_reader *reader)
 {
-	buf_clear(&reader->commands);
-	reader->count = 0;
+	redis_round_forget(&reader->round);
 }
 
 struct rc redis_reader_ask(struct redis_reader *reader, struct arena *arena,
                            const struct redis_answer **out)
 {
-	struct redis_answer *answers = arena_zalloc(arena, (reader->count + 1) * sizeof(*answers));
+	struct redis_answer *answers =
+		arena_zalloc(arena, (reader->round.count + 1) * sizeof(*answers));
 	bool paused =
 		reader->failed_ms != INT64_MIN && system_now_ms() - reader->failed_ms < PAUSE_MS;
 	struct rc rc;

@@ -2,7 +2,8 @@
 /*
  * Reads Redis for people: any commands that only read, many in one round.
  *
- * One blocking connection with short timeouts, opened by the first round and again
+ * Keys are named as a single Redis has them, also in a cluster (redis_spread.h).
+ * Blocking connections with short timeouts, opened by the first round and again
  * after trouble; never writes, not even the function library, so a login that may
  * only read is enough. After a failure the next rounds fail at once for a second,
  * so that a Redis which hangs does not hold up everybody in turn. Not thread-safe.

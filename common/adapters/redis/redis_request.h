@@ -46,6 +46,7 @@ struct request {
 	unsigned max;             /* due */
 	int32_t partitions;       /* wipe */
 	char scan[24];            /* wipe: the scan's cursor; "": not begun */
+	uint32_t look;            /* wipe: of the route on which that cursor counts */
 	struct command command;   /* the lane's: where it stands in the buffer */
 	bool tears;               /* the lane's: it is answered when R is marked `torn` */
 };

@@ -4,16 +4,16 @@
  * waits into one buffer, send it, read the answers in order. When the connection
  * breaks between, those without an answer are in doubt; a request that was never
  * sent is surely not done. A flush or a part of a wipe goes alone, so that the loads
- * get their turn in Redis between.
+ * get their turn in Redis between. In a cluster each master has a round of its own.
  */
 #include "common/adapters/redis/redis_store.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "common/adapters/redis/redis_connection.h"
 #include "common/adapters/redis/redis_flush.h"
 #include "common/adapters/redis/redis_request.h"
+#include "common/adapters/redis/redis_router.h"
 #include "common/adapters/redis/redis_wipe.h"
 #include "common/base/failpoint.h"
 #include "common/base/log.h"
@@ -29,7 +29,8 @@
 struct redis_lane {
 	struct redis_store *store;
 	struct lane lane;
-	struct redis_connection connection;
+	struct redis_router *router;
+	struct redis_route route; /* of the request at hand; of a round its connection counts */
 	struct buf buf;
 	struct arena scratch;
 };
@@ -54,6 +55,8 @@ static void finish(struct redis_lane *l, struct request *r, struct happening *h)
 {
 	enum request_kind kind = r->kind;
 
+	if (!rc_ok(h->rc))
+		redis_router_unbind(l->router, r->partition);
 	free(r);
 	inbox_put(l->store->inbox, h);
 	if (kind == REQUEST_FLUSH)
@@ -76,11 +79,11 @@ static void fail_all(struct redis_lane *l, struct job *list, enum request_end en
  * that, however long Redis is away. A process that ends before may leave a false R. */
 static void tear(struct redis_lane *l, struct request *r)
 {
-	struct rc rc = redis_connection_open(&l->connection);
+	struct rc rc = redis_router_open(l->router, r->partition, &l->route);
 
 	if (rc_ok(rc))
 		rc = FAIL_POINT_ERROR("F1.torn") ? rc_fail(RC_UNAVAILABLE, "a fail-point")
-		                                 : redis_tear(&l->connection, r->partition);
+		                                 : redis_tear(&l->route, r->partition);
 	r->tears = !rc_ok(rc);
 	if (r->tears)
 		lane_put(&l->lane, &r->job, TEAR_AGAIN_MS);
@@ -91,13 +94,13 @@ static void tear(struct redis_lane *l, struct request *r)
 /* The library was missing, so the request was not executed: once more, alone. */
 static struct rc ask_again(struct redis_lane *l, struct request *r, redisReply **out)
 {
-	struct rc rc = redis_connection_load_library(&l->connection);
+	struct rc rc = redis_connection_load_library(l->route.connection);
 
 	if (!rc_ok(rc))
 		return rc;
-	redis_connection_append(&l->connection, command_text(&r->command));
-	TRY(redis_connection_send(&l->connection));
-	return redis_connection_receive(&l->connection, NULL, out);
+	redis_connection_append(l->route.connection, command_text(&r->command));
+	TRY(redis_connection_send(l->route.connection));
+	return redis_connection_receive(l->route.connection, NULL, out);
 }
 
 static void log_refusal(const struct redis_lane *l, const struct request *r, const char *words)
@@ -112,11 +115,13 @@ static void take_error(struct redis_lane *l, struct request *r, const redisReply
 	bool type = str_starts(text, STR("WRONGTYPE "));
 	bool kept = redis_error_kind(text) != REDIS_ERROR_HALF;
 	const char *words = reply->str;
+	struct redis_route own;
 
 	/* All that these two read is the shard's own: a rebuild removes what is wrong. */
 	r->tears = type && (r->kind == REQUEST_LOAD || r->kind == REQUEST_DUE);
+	(void)redis_router_knows(l->router, r->partition, &own);
 	if (type && !r->tears &&
-	    !rc_ok(redis_fail_meta_type(l->store->options, r->partition))) /* the others' one key */
+	    !rc_ok(redis_fail_meta_type(own.options, r->partition))) /* the others' one key */
 		words = rc_text();
 	log_refusal(l, r, words);
 	if (r->tears)
@@ -139,7 +144,7 @@ static void repeat(struct redis_lane *l, struct job *list)
 	while (list) {
 		struct request *r = request_of(list);
 		redisReply *reply = NULL;
-		bool open = l->connection.context != NULL;
+		bool open = l->route.connection->context != NULL;
 
 		list = list->next;
 		if (open && rc_ok(ask_again(l, r, &reply))) {
@@ -162,7 +167,7 @@ static void receive_all(struct redis_lane *l, struct job *list)
 		struct request *r = request_of(list);
 		redisReply *reply = NULL;
 
-		if (!rc_ok(redis_connection_receive(&l->connection, NULL, &reply))) {
+		if (!rc_ok(redis_connection_receive(l->route.connection, NULL, &reply))) {
 			fail_all(l, list, REQUEST_IN_DOUBT);
 			break;
 		}
@@ -181,27 +186,54 @@ static void receive_all(struct redis_lane *l, struct job *list)
 	repeat(l, again);
 }
 
-/* Encodes, sends and answers as many as fit one round; returns the rest. */
+/* Encodes the list's first request, whose route is open, and those that can go with it; takes them
+ * out of the list and returns them. */
+static struct job *encode_round(struct redis_lane *l, struct job **list)
+{
+	struct job *round = NULL, **last = &round;
+	struct redis_route own = l->route;
+
+	buf_clear(&l->buf);
+	while (*list && l->buf.len < ROUND_BYTES) {
+		struct request *r = request_of(*list);
+
+		if (round && (!redis_router_knows(l->router, r->partition, &own) ||
+		              own.connection != l->route.connection)) {
+			list = &r->job.next;
+			continue;
+		}
+		request_encode(r, own.options, &l->buf);
+		*list = r->job.next;
+		r->job.next = NULL;
+		*last = &r->job;
+		last = &r->job.next;
+	}
+	return round;
+}
+
+/* Sends and answers as many as fit one round; returns the rest. */
 static struct job *run_round(struct redis_lane *l, struct job *list)
 {
-	struct job *rest, *last = NULL;
+	struct job *round = list;
 
-	if (!rc_ok(redis_connection_open(&l->connection))) {
-		fail_all(l, list, REQUEST_NOT_DONE);
-		return NULL;
+	if (!rc_ok(redis_router_open(l->router, request_of(list)->partition, &l->route))) {
+		list = NULL;
+		if (l->store->options->cluster) { /* other shards may have a way */
+			list = round->next;
+			round->next = NULL;
+		}
+		fail_all(l, round, REQUEST_NOT_DONE);
+		return list;
 	}
-	buf_clear(&l->buf);
-	for (rest = list; rest && l->buf.len < ROUND_BYTES; last = rest, rest = rest->next)
-		request_encode(request_of(rest), l->store->options, &l->buf);
-	last->next = NULL;
-	for (struct job *one = list; one; one = one->next)
-		redis_connection_append(&l->connection, command_text(&request_of(one)->command));
-	if (!rc_ok(redis_connection_send(&l->connection))) {
-		fail_all(l, list, REQUEST_IN_DOUBT);
-		return rest;
-	}
-	receive_all(l, list);
-	return rest;
+	round = encode_round(l, &list);
+	for (struct job *one = round; one; one = one->next)
+		redis_connection_append(l->route.connection,
+		                        command_text(&request_of(one)->command));
+	if (rc_ok(redis_connection_send(l->route.connection)))
+		receive_all(l, round);
+	else
+		fail_all(l, round, REQUEST_IN_DOUBT);
+	return list;
 }
 
 static struct happening *happening_of_flush(struct redis_lane *l, const struct request *r,
@@ -221,8 +253,8 @@ static void flush_one(struct redis_lane *l, struct request *r)
 	enum redis_flush_end end = REDIS_FLUSH_NOT_DONE;
 	const char *words;
 
-	if (rc_ok(redis_connection_open(&l->connection)))
-		end = redis_flush_run(&l->connection, r->flush, &r->claim, &l->buf, &l->scratch);
+	if (rc_ok(redis_router_open(l->router, r->partition, &l->route)))
+		end = redis_flush_run(&l->route, r->flush, &r->claim, &l->buf, &l->scratch);
 	words = rc_text();
 	arena_clear(&l->scratch);
 	if (end == REDIS_FLUSH_HALF) {
@@ -240,11 +272,11 @@ static void flush_one(struct redis_lane *l, struct request *r)
 /* A part of a wipe; the request goes back to the lane until it is done. */
 static void wipe_some(struct redis_lane *l, struct request *r)
 {
-	struct rc rc = redis_connection_open(&l->connection);
+	struct rc rc = redis_router_open(l->router, r->partition, &l->route);
 	bool done = false;
 
 	if (rc_ok(rc))
-		rc = redis_wipe_step(&l->connection, l->store->worker, r, &done);
+		rc = redis_wipe_step(&l->route, l->store->worker, r, &done);
 	if (rc_ok(rc) && !done) {
 		lane_put(&l->lane, &r->job, 0);
 		return;
@@ -275,6 +307,9 @@ static void serve(void *self, struct job *list)
 			flush_one(l, request_of(list));
 			continue;
 		}
+		if (request_of(list)->kind ==
+		    REQUEST_CLAIM) /* it may have been another's for long */
+			redis_router_unbind(l->router, request_of(list)->partition);
 		list->next = NULL;
 		*round_last = list;
 		round_last = &list->next;
@@ -388,8 +423,7 @@ static void port_read_due(void *self, int32_t partition, uint64_t ticket, unsign
 static struct rc lane_open(struct redis_lane *l, struct redis_store *s, const char *name)
 {
 	l->store = s;
-	redis_connection_init(&l->connection, s->options);
-	l->connection.writes = true;
+	l->router = redis_router_new(s->options, s->reads.router);
 	buf_init(&l->buf, NULL);
 	arena_init(&l->scratch, SCRATCH_BYTES);
 	return lane_start(&l->lane, name, serve, l);
@@ -398,7 +432,7 @@ static struct rc lane_open(struct redis_lane *l, struct redis_store *s, const ch
 static void lane_close(struct redis_lane *l)
 {
 	lane_stop(&l->lane);
-	redis_connection_release(&l->connection);
+	redis_router_free(l->router);
 	buf_release(&l->buf);
 	arena_release(&l->scratch);
 }
@@ -440,8 +474,8 @@ void redis_store_free(struct redis_store *s)
 {
 	if (!s)
 		return;
-	lane_close(&s->reads);
 	lane_close(&s->writes);
+	lane_close(&s->reads);
 	free(s->claims);
 	free(s);
 }

@@ -2,7 +2,7 @@
 /*
  * The store port over Redis (7.0 or later) and hiredis.
  *
- * Two lanes, each a thread with its own connection, so that a cold load never
+ * Two lanes, each a thread with its own connections, so that a cold load never
  * waits behind a large flush: reads (claim, load, check, try, wipe, due) and
  * writes (flush). A lane sends all it was given before it reads the answers. What
  * is atomic happens in the functions of tallyworks_v1.lua, which a lane loads when
@@ -24,10 +24,12 @@ struct redis_options {
 	const char *tls_ca;             /* file, or NULL: the machine's own */
 	const char *tls_cert, *tls_key; /* files, or NULL: no client certificate */
 	const char *tls_server_name;    /* or NULL: the URL's host */
+	bool cluster;                   /* redis.mode; the URL names any of its nodes */
 	struct str prefix;              /* before every key, may be empty */
 	struct str topic;               /* the input topic, as it stands in meta:, asof:, due: */
 	int64_t connect_timeout_ms;     /* 1000 */
 	int64_t command_timeout_ms;     /* 5000 */
+	int64_t look_ms;                /* 1000: a shard sees so soon that its slot moves */
 	/* Which log the shards are made of, or NULL: that is not known, and not looked at. Called on
 	 * the fold thread. */
 	const char *(*log_name)(void *self);
@@ -38,6 +40,8 @@ struct redis_options {
 void redis_options_default(struct redis_options *);
 /* Can the URL be read, and do the options fit together? */
 struct rc redis_options_check(const struct redis_options *);
+/* That part of it which is about redis.mode. */
+struct rc redis_options_check_cluster(const struct redis_options *);
 
 struct redis_store;
 

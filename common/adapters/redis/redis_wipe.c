@@ -11,6 +11,7 @@
 
 struct wiping {
 	struct redis_connection *connection;
+	const struct redis_options *options;
 	const struct worker *worker;
 	struct request *request;
 	struct buf buf;
@@ -18,11 +19,14 @@ struct wiping {
 
 static bool is_ours(const struct wiping *w, struct str key)
 {
-	const struct str prefix = w->connection->options->prefix;
+	const struct str prefix = w->options->prefix;
 
-	return str_starts(key, prefix) &&
-	       worker_partition(w->worker, str_from(key, prefix.len), w->request->partitions) ==
-		       w->request->partition;
+	if (!str_starts(key, prefix))
+		return false;
+	if (w->options->cluster)
+		return !str_starts(str_from(key, prefix.len), STR("meta:"));
+	return worker_partition(w->worker, str_from(key, prefix.len), w->request->partitions) ==
+	       w->request->partition;
 }
 
 static struct rc scan(struct wiping *w, redisReply **out)
@@ -30,7 +34,7 @@ static struct rc scan(struct wiping *w, redisReply **out)
 	redisReply *reply = NULL;
 
 	buf_clear(&w->buf);
-	command_scan(&w->buf, str_from_c(w->request->scan), w->connection->options->prefix, STR(""),
+	command_scan(&w->buf, str_from_c(w->request->scan), w->options->prefix, false, STR(""),
 	             SCAN_COUNT);
 	TRY(redis_connection_ask(w->connection, buf_str(&w->buf), NULL, &reply));
 	if (reply->type != REDIS_REPLY_ARRAY || reply->elements != 2 ||
@@ -42,14 +46,18 @@ static struct rc scan(struct wiping *w, redisReply **out)
 	return OK;
 }
 
+/* The scan misses keys that have moved on. A call that names a key which is not there, such as the
+ * probe, is refused while its slot moves. */
 static void begin_wipe(struct wiping *w, struct command *c, struct str what)
 {
 	buf_clear(&w->buf);
 	command_begin(c, &w->buf);
 	command_add_lit(c, "FCALL");
 	command_add_lit(c, "tallyworks_wipe");
-	command_add_lit(c, "1");
-	redis_add_meta_key(c, w->connection->options, w->request->partition);
+	command_add(c, w->options->cluster ? STR("2") : STR("1"));
+	redis_add_meta_key(c, w->options, w->request->partition);
+	if (w->options->cluster)
+		command_add_joined(c, w->options->prefix, STR("probe"), STR(""));
 	request_add_claim(c, w->request);
 	command_add(c, what);
 }
@@ -91,7 +99,7 @@ static struct rc remove_index(struct wiping *w)
 	struct command c;
 
 	begin_wipe(w, &c, STR(""));
-	redis_add_due_key(&c, w->connection->options, w->request->partition);
+	redis_add_due_key(&c, w->options, w->request->partition);
 	return end_wipe(w, &c);
 }
 
@@ -121,13 +129,19 @@ static struct rc wipe_some(struct wiping *w, bool *done)
 	return end_wipe(w, &c);
 }
 
-struct rc redis_wipe_step(struct redis_connection *connection, const struct worker *worker,
+struct rc redis_wipe_step(const struct redis_route *route, const struct worker *worker,
                           struct request *request, bool *done)
 {
-	struct wiping w = { .connection = connection, .worker = worker, .request = request };
+	struct wiping w = { .connection = route->connection,
+		            .options = route->options,
+		            .worker = worker,
+		            .request = request };
 	struct rc rc;
 
 	*done = false;
+	if (request->look != route->look) /* a cursor is one server's */
+		request->scan[0] = '\0';
+	request->look = route->look;
 	buf_init(&w.buf, NULL);
 	rc = wipe_some(&w, done);
 	buf_release(&w.buf);

@@ -3,16 +3,17 @@
  * Removes the keys of a shard, its meta's cursor last, so that a rebuild begins
  * with nothing. Which keys are a shard's follows from their names: the worker's
  * tables give the message key behind each, the message key gives the partition.
+ * In a cluster it is all that has the shard's tag, its parts of shared keys too.
  * Every removal looks whether the shard is still ours by claim.
  */
 #ifndef TALLY_ADAPTERS_REDIS_WIPE_H
 #define TALLY_ADAPTERS_REDIS_WIPE_H
 
-#include "common/adapters/redis/redis_connection.h"
 #include "common/adapters/redis/redis_request.h"
+#include "common/adapters/redis/redis_router.h"
 
 /* Does a part of it. *done: nothing is left. RC_TRY_AGAIN: the shard is another's now. */
-struct rc redis_wipe_step(struct redis_connection *, const struct worker *, struct request *,
+struct rc redis_wipe_step(const struct redis_route *, const struct worker *, struct request *,
                           bool *done);
 
 #endif

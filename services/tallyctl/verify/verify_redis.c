@@ -4,7 +4,8 @@
  * of their worker. A worker writes values and R in one transaction too, so what was read is exactly
  * what the log below those R makes: the fold is brought there, then it is compared. R only grows
  * meanwhile; workers that go on working do no harm. Of large keys the same is done page by page
- * (verify_large.c).
+ * (verify_large.c). In a cluster each shard is a transaction of its own, which is as good: a value
+ * depends on the R of the shard that writes it alone.
  */
 #include <inttypes.h>
 #include <stdlib.h>

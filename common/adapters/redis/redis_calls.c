@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/adapters/redis/redis_calls.h"
+
+#include <time.h>
+
+#include "common/adapters/system_clock.h"
+
+#define PROMPT_ROUNDS 3 /* MOVED, ASK, and the answer; further ones follow a pause */
+#define PAUSE_NS 50000000
+
+#define ASKING STR("*1\r\n$6\r\nASKING\r\n")
+#define MULTI STR("*1\r\n$5\r\nMULTI\r\n")
+#define EXEC STR("*1\r\n$4\r\nEXEC\r\n")
+
+void redis_call_append(const struct redis_call *call, struct redis_connection *node)
+{
+	if (call->asking)
+		redis_connection_append(node, ASKING);
+	if (call->count > 1)
+		redis_connection_append(node, MULTI);
+	redis_connection_append(node, call->commands);
+	if (call->count > 1)
+		redis_connection_append(node, EXEC);
+}
+
+/* Of a command that was not queued, because memory is full for instance, EXEC says only that there
+ * was one: the first error counts. */
+struct rc redis_call_receive(struct redis_call *call, struct redis_connection *node,
+                             struct arena *arena)
+{
+	unsigned replies = (call->count > 1 ? call->count + 2 : 1) + (call->asking ? 1 : 0);
+	redisReply *answer = NULL;
+
+	do {
+		redisReply *reply = NULL;
+
+		TRY(redis_connection_receive(node, arena, &reply));
+		if (!answer || answer->type != REDIS_REPLY_ERROR)
+			answer = reply;
+	} while (--replies > 0);
+	call->answer = answer;
+	if (call->count == 1 || answer->type == REDIS_REPLY_ERROR ||
+	    (answer->type == REDIS_REPLY_ARRAY && answer->elements == call->count))
+		return OK;
+	return rc_fail(RC_PROTOCOL, "Redis: unexpected reply to EXEC");
+}
+
+/* ---- a round of those that have no answer ---- */
+
+static struct rc find_nodes(struct redis_nodes *nodes, struct redis_call *calls, size_t count)
+{
+	TRY(redis_nodes_map(nodes));
+	for (unsigned i = 0; i < nodes->count; i++)
+		redis_connection_close_if_stale(nodes->all[i]);
+	for (struct redis_call *call = calls; call < calls + count; call++) {
+		if (call->answer)
+			continue;
+		if (call->asking) {
+			TRY(redis_connection_open(call->node));
+			continue;
+		}
+		call->node = nodes->owners[call->slot];
+		if (!call->node || !call->node->context)
+			TRY(redis_nodes_open(nodes, call->slot, &call->node));
+	}
+	for (struct redis_call *call = calls; call < calls + count; call++)
+		if (!call->answer && !call->node->context) /* it broke while the map was read */
+			TRY(redis_connection_open(call->node));
+	return OK;
+}
+
+static struct rc exchange(struct redis_nodes *nodes, struct redis_call *calls, size_t count,
+                          struct arena *arena)
+{
+	for (struct redis_call *call = calls; call < calls + count; call++)
+		if (!call->answer)
+			redis_call_append(call, call->node);
+	for (unsigned i = 0; i < nodes->count; i++)
+		if (nodes->all[i]->context)
+			TRY(redis_connection_send(nodes->all[i]));
+	for (struct redis_call *call = calls; call < calls + count; call++)
+		if (!call->answer)
+			TRY(redis_call_receive(call, call->node, arena));
+	return OK;
+}
+
+/* What is unread would be taken for the next answers. */
+static void hang_up(struct redis_nodes *nodes)
+{
+	for (unsigned i = 0; i < nodes->count; i++)
+		redis_connection_close(nodes->all[i]);
+	nodes->stale = true;
+}
+
+/* Takes back the answers that send a call elsewhere; *left is one of these calls, or NULL. */
+static struct rc redirect(struct redis_nodes *nodes, struct redis_call *calls, size_t count,
+                          const struct redis_call **left)
+{
+	struct redis_connection *adviser = NULL;
+
+	*left = NULL;
+	for (struct redis_call *call = calls; call < calls + count; call++) {
+		bool moved = redis_is_error(call->answer, STR("MOVED "));
+		bool asked = redis_is_error(call->answer, STR("ASK "));
+
+		if (redis_is_error(call->answer, STR("CLUSTERDOWN "))) {
+			nodes->stale = true;
+			return rc_fail(RC_UNAVAILABLE, "Redis: %s", call->answer->str);
+		}
+		if (!moved && !asked && !redis_is_error(call->answer, STR("TRYAGAIN ")))
+			continue;
+		if (moved)
+			adviser = call->node;
+		call->asking = asked && call->count == 1;
+		if (call->asking)
+			TRY(redis_nodes_named(nodes, call->node, call->answer, &call->node));
+		call->answer = NULL;
+		*left = call;
+	}
+	return adviser ? redis_nodes_map_from(nodes, adviser) : OK;
+}
+
+struct rc redis_calls_run(struct redis_nodes *nodes, struct redis_call *calls, size_t count,
+                          struct arena *arena)
+{
+	int64_t until_ms = system_now_ms() + nodes->first.options->command_timeout_ms;
+
+	for (unsigned round = 1;; round++) {
+		const struct redis_call *left = NULL;
+		struct rc rc;
+
+		TRY(find_nodes(nodes, calls, count));
+		rc = exchange(nodes, calls, count, arena);
+		if (!rc_ok(rc))
+			hang_up(nodes);
+		TRY(rc);
+		TRY(redirect(nodes, calls, count, &left));
+		if (!left)
+			return OK;
+		if (round < PROMPT_ROUNDS)
+			continue;
+		if (system_now_ms() >= until_ms)
+			return rc_fail(
+				RC_UNAVAILABLE,
+				"Redis: slot %u is moving: try again when resharding is over",
+				left->slot);
+		nanosleep(&(struct timespec){ .tv_nsec = PAUSE_NS }, NULL);
+	}
+}

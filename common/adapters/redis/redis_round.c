@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A single Redis works on a round from when it is sent. A cluster is asked when the answers are
+ * wanted, since one answer may lead to the next question.
+ */
+#include "common/adapters/redis/redis_round.h"
+
+#include "common/adapters/redis/redis_calls.h"
+#include "common/adapters/redis/redis_command.h"
+
+#define ERRAND_BYTES 16384
+
+void redis_round_init(struct redis_round *round, const struct redis_options *options)
+{
+	*round = (struct redis_round){ .options = options };
+	redis_nodes_init(&round->nodes, options, false);
+	buf_init(&round->commands, NULL);
+	arena_init(&round->memory, ERRAND_BYTES);
+	if (options->cluster)
+		round->spread = redis_spread_new(&round->nodes);
+}
+
+void redis_round_release(struct redis_round *round)
+{
+	redis_spread_free(round->spread);
+	arena_release(&round->memory);
+	buf_release(&round->commands);
+	redis_nodes_release(&round->nodes);
+}
+
+void redis_round_forget(struct redis_round *round)
+{
+	if (round->unread)
+		redis_connection_close(&round->nodes.first);
+	buf_clear(&round->commands);
+	arena_clear(&round->memory);
+	round->errands = NULL;
+	round->room = 0;
+	round->count = 0;
+	round->unread = false;
+}
+
+static unsigned add_errand(struct redis_round *round, struct str verb, struct str name,
+                           const struct str *more, unsigned count)
+{
+	struct arena *memory = &round->memory;
+	struct str *copies = arena_alloc(memory, count * sizeof(*copies));
+
+	for (unsigned i = 0; i < count; i++)
+		copies[i] = arena_str(memory, more[i]);
+	ARENA_ROOM(memory, round->errands, round->count, round->room);
+	round->errands[round->count] = (struct redis_errand){
+		.name = arena_str(memory, name),
+		.question = { arena_str(memory, verb), copies, count },
+	};
+	return round->count++;
+}
+
+unsigned redis_round_add(struct redis_round *round, struct str verb, struct str name,
+                         const struct str *more, unsigned count)
+{
+	struct command command;
+
+	if (round->unread)
+		redis_round_forget(round);
+	if (round->spread)
+		return add_errand(round, verb, name, more, count);
+	command_begin_counted(&command, &round->commands, 2 + count);
+	command_add(&command, verb);
+	command_add_joined(&command, round->options->prefix, name, STR(""));
+	for (unsigned i = 0; i < count; i++)
+		command_add(&command, more[i]);
+	return round->count++;
+}
+
+unsigned redis_round_add_scan(struct redis_round *round, struct str cursor, struct str beginning,
+                              int64_t count)
+{
+	char text[20];
+	struct str more[] = { cursor, str_of(text, i64_to_text(count, text)) };
+
+	if (round->unread)
+		redis_round_forget(round);
+	if (round->spread)
+		return add_errand(round, STR("SCAN"), beginning, more, 2);
+	command_scan(&round->commands, cursor, round->options->prefix, false, beginning, count);
+	return round->count++;
+}
+
+/* ---- a single Redis ---- */
+
+static struct rc send_single(struct redis_round *round)
+{
+	struct redis_connection *connection = &round->nodes.first;
+	struct redis_call call = { .commands = buf_str(&round->commands),
+		                   .count = round->together ? round->count : 1 };
+
+	TRY(redis_connection_open(connection));
+	redis_call_append(&call, connection);
+	return redis_connection_send(connection);
+}
+
+static struct rc receive_transaction(struct redis_round *round, struct arena *arena,
+                                     redisReply **answers)
+{
+	struct redis_call call = { .count = round->count };
+
+	TRY(redis_call_receive(&call, &round->nodes.first, arena));
+	if (call.answer->type == REDIS_REPLY_ERROR)
+		return rc_fail(RC_UNAVAILABLE, "Redis: %s", call.answer->str);
+	for (unsigned i = 0; i < round->count; i++)
+		answers[i] = call.answer->element[i];
+	return OK;
+}
+
+/* A login that only reads may not ask INFO, so it learns of a cluster by these answers. */
+static struct rc receive_single(struct redis_round *round, struct arena *arena,
+                                redisReply **answers)
+{
+	bool moved = false;
+
+	if (round->together && round->count > 1)
+		return receive_transaction(round, arena, answers);
+	for (unsigned i = 0; i < round->count; i++) {
+		TRY(redis_connection_receive(&round->nodes.first, arena, &answers[i]));
+		moved = moved || redis_is_error(answers[i], STR("MOVED "));
+	}
+	return moved ? redis_fail_mode(round->options) : OK;
+}
+
+/* ---- either ---- */
+
+struct rc redis_round_send(struct redis_round *round, bool together)
+{
+	struct rc rc;
+
+	round->together = together;
+	rc = round->spread ? OK : send_single(round);
+	round->unread = rc_ok(rc);
+	if (!rc_ok(rc))
+		redis_round_forget(round);
+	return rc;
+}
+
+struct rc redis_round_receive(struct redis_round *round, struct arena *arena, redisReply ***out)
+{
+	struct rc rc;
+
+	*out = (redisReply **)arena_alloc(arena, round->count * sizeof(void *));
+	if (round->spread)
+		rc = redis_spread_run(round->spread, round->errands, round->count, round->together,
+		                      arena, *out);
+	else
+		rc = receive_single(round, arena, *out);
+	round->unread = false;
+	redis_round_forget(round);
+	return rc;
+}

@@ -1,0 +1,413 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Whether a slot moves is asked by a key of it that never exists, the probe: its master answers
+ * ASK then. Keys that a master has of a slot which is not its own are strays, left by a move that
+ * broke off; the shard's meta says how many were there when it was built.
+ */
+#include "common/adapters/redis/redis_router.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+
+#include "common/adapters/redis/redis_command.h"
+#include "common/adapters/redis/redis_guard.h"
+#include "common/adapters/redis/redis_nodes.h"
+#include "common/adapters/redis/redis_place.h"
+#include "common/adapters/redis/redis_request.h"
+#include "common/adapters/system_clock.h"
+#include "common/base/log.h"
+#include "common/base/memory.h"
+#include "common/base/must.h"
+
+#define LATE_MS 3000 /* a shard that waits asks again within 2 s */
+#define SCRATCH_BYTES 2048
+
+struct guards {
+	pthread_mutex_t lock;
+	struct guard *items; /* by partition */
+	int32_t room;
+	bool said_unchecked;
+};
+
+struct binding {
+	int32_t partition;
+	unsigned slot;
+	struct buf prefix;
+	struct redis_options options;
+	struct redis_connection *master; /* at the last look, or NULL */
+	uint32_t opening;                /* of its connection then */
+	bool bound;
+	uint32_t look;
+	int64_t probed_ms;
+};
+
+struct redis_router {
+	const struct redis_options *options;
+	struct redis_nodes nodes;
+	struct binding **bindings; /* by partition */
+	int32_t room;
+	struct guards own, *guards;
+	struct arena scratch; /* of one opening */
+};
+
+/* What a node says of a slot. */
+struct probe {
+	enum { SLOT_HERE, SLOT_MOVING, SLOT_GONE } state;
+	struct str other; /* host:port of where it moves to, or has gone */
+	int64_t keys;
+};
+
+struct redis_router *redis_router_new(const struct redis_options *options,
+                                      struct redis_router *sibling)
+{
+	struct redis_router *router = memory_new(sizeof(*router));
+
+	router->options = options;
+	redis_nodes_init(&router->nodes, options, true);
+	must(pthread_mutex_init(&router->own.lock, NULL) == 0);
+	router->guards = sibling ? sibling->guards : &router->own;
+	arena_init(&router->scratch, SCRATCH_BYTES);
+	return router;
+}
+
+void redis_router_free(struct redis_router *router)
+{
+	if (!router)
+		return;
+	for (int32_t p = 0; p < router->room; p++) {
+		if (router->bindings[p])
+			buf_release(&router->bindings[p]->prefix);
+		free(router->bindings[p]);
+	}
+	free((void *)router->bindings);
+	free(router->own.items);
+	pthread_mutex_destroy(&router->own.lock);
+	redis_nodes_release(&router->nodes);
+	arena_release(&router->scratch);
+	free(router);
+}
+
+/* ---- by partition ---- */
+
+static void *with_room(void *items, int32_t *room, int32_t partition, size_t size)
+{
+	size_t had = (size_t)*room;
+
+	must(partition >= 0);
+	if (partition < *room)
+		return items;
+	*room = partition + 1;
+	items = memory_resize(items, (size_t)*room, size);
+	memset((char *)items + had * size, 0, ((size_t)*room - had) * size);
+	return items;
+}
+
+static struct binding *binding_of(struct redis_router *router, int32_t partition)
+{
+	struct binding *b;
+
+	router->bindings = (struct binding **)with_room((void *)router->bindings, &router->room,
+	                                                partition, sizeof(void *));
+	if (router->bindings[partition])
+		return router->bindings[partition];
+	b = router->bindings[partition] = memory_new(sizeof(*b));
+	b->partition = partition;
+	buf_init(&b->prefix, NULL);
+	buf_put(&b->prefix, router->options->prefix);
+	redis_put_tag(&b->prefix, router->options->topic, partition);
+	b->options = *router->options;
+	b->options.prefix = buf_str(&b->prefix);
+	b->slot = redis_slot(b->options.prefix);
+	return b;
+}
+
+static struct guard *lock_guard(struct guards *guards, const struct binding *b)
+{
+	pthread_mutex_lock(&guards->lock);
+	guards->items = with_room(guards->items, &guards->room, b->partition, sizeof(struct guard));
+	return &guards->items[b->partition];
+}
+
+static void unlock_guard(struct guards *guards)
+{
+	pthread_mutex_unlock(&guards->lock);
+}
+
+static struct sighting sighting_of(const struct binding *b, int64_t keys)
+{
+	return (struct sighting){ .now_ms = system_now_ms(),
+		                  .gap_most_ms = b->options.look_ms + LATE_MS,
+		                  .server = b->master->server,
+		                  .keys = keys };
+}
+
+/* ---- asking a node ---- */
+
+static struct rc refusal(const struct redis_connection *node, const redisReply *error)
+{
+	return rc_fail(RC_UNAVAILABLE, "Redis %s:%d: %.*s", node->host, node->port,
+	               STR_ARG(str_of(error->str, error->len)));
+}
+
+/* Servers that hide their shards behind a proxy do not count; they move slots in their own way. */
+static struct rc take_count(struct redis_router *router, const struct redis_connection *node,
+                            const redisReply *reply, int64_t *keys)
+{
+	bool said;
+
+	*keys = reply->integer;
+	if (reply->type == REDIS_REPLY_INTEGER)
+		return OK;
+	if (!redis_is_error(reply, STR("ERR ")))
+		return refusal(node, reply);
+	pthread_mutex_lock(&router->guards->lock);
+	said = router->guards->said_unchecked;
+	router->guards->said_unchecked = true;
+	pthread_mutex_unlock(&router->guards->lock);
+	if (!said)
+		log_warn("slot_unchecked", LOG_TEXT("text", reply->str), LOG_END);
+	return OK;
+}
+
+static struct rc probe(struct redis_router *router, const struct binding *b,
+                       struct redis_connection *node, struct probe *out)
+{
+	struct str key = arena_printf(&router->scratch, "%.*sprobe", STR_ARG(b->options.prefix));
+	struct str slot = arena_printf(&router->scratch, "%u", b->slot);
+	redisReply *replies[2];
+	struct buf buf;
+
+	*out = (struct probe){ .state = SLOT_HERE };
+	buf_init(&buf, &router->scratch);
+	command_put(&buf, (struct str[]){ STR("CLUSTER"), STR("COUNTKEYSINSLOT"), slot }, 3);
+	command_put(&buf, (struct str[]){ STR("EXISTS"), key }, 2);
+	TRY(redis_connection_ask_all(node, buf_str(&buf), 2, &router->scratch, replies));
+	if (redis_is_error(replies[1], STR("ASK ")))
+		out->state = SLOT_MOVING;
+	else if (redis_is_error(replies[1], STR("MOVED ")))
+		out->state = SLOT_GONE;
+	else if (replies[1]->type != REDIS_REPLY_INTEGER)
+		return refusal(node, replies[1]);
+	if (out->state != SLOT_HERE)
+		out->other = str_from_c(strrchr(replies[1]->str, ' ') + 1);
+	return take_count(router, node, replies[0], &out->keys);
+}
+
+/* Asks the shard's master, and tells the guard. Of a moving slot the other masters were counted
+ * before: a key that goes over meanwhile is missed, none is counted twice. */
+static struct rc probe_master(struct redis_router *router, struct binding *b, int64_t elsewhere,
+                              struct probe *out)
+{
+	struct guard *guard;
+
+	TRY(probe(router, b, b->master, out));
+	guard = lock_guard(router->guards, b);
+	if (out->state == SLOT_MOVING)
+		guard_saw_moving(guard, sighting_of(b, out->keys + elsewhere));
+	if (out->state == SLOT_GONE)
+		guard_saw_gone(guard, sighting_of(b, 0));
+	unlock_guard(router->guards);
+	return OK;
+}
+
+static struct rc fail_unsettled(const struct binding *b)
+{
+	return rc_fail(RC_UNAVAILABLE, "Redis: slot %u is changing its master", b->slot);
+}
+
+/* A node that has become a replica has the slot's keys by right. */
+static struct rc check_is_master(struct redis_router *router, const struct binding *b,
+                                 struct redis_connection *node)
+{
+	redisReply *reply = NULL;
+	struct buf buf;
+
+	buf_init(&buf, &router->scratch);
+	command_put(&buf, &STR("ROLE"), 1);
+	TRY(redis_connection_ask_all(node, buf_str(&buf), 1, &router->scratch, &reply));
+	if (reply->type == REDIS_REPLY_ARRAY && reply->elements > 0 &&
+	    !str_eq_c(str_of(reply->element[0]->str, reply->element[0]->len), "master"))
+		return fail_unsettled(b);
+	return OK;
+}
+
+static struct rc count_elsewhere(struct redis_router *router, const struct binding *b,
+                                 int64_t *keys)
+{
+	*keys = 0;
+	for (unsigned i = 0; i < router->nodes.masters; i++) {
+		struct redis_connection *node = router->nodes.all[i];
+		struct probe found = { .keys = 0 };
+		struct rc rc;
+
+		if (node == b->master)
+			continue;
+		rc = redis_connection_open(node);
+		if (rc_ok(rc))
+			rc = probe(router, b, node, &found);
+		if (!rc_ok(rc))
+			return rc_within(rc, "%s:%d may have keys of slot %u and does not respond",
+			                 node->host, node->port, b->slot);
+		if (found.keys == 0)
+			continue;
+		if (found.state != SLOT_GONE)
+			return fail_unsettled(b);
+		TRY(check_is_master(router, b, node));
+		*keys += found.keys;
+	}
+	return OK;
+}
+
+/* ---- the look ---- */
+
+/* One command on the shard's meta, with words behind the key. */
+static struct rc ask_meta(struct redis_router *router, const struct binding *b, struct str verb,
+                          const struct str *more, unsigned count, struct str *text)
+{
+	redisReply *reply = NULL;
+	struct command command;
+	struct buf buf;
+
+	buf_init(&buf, &router->scratch);
+	command_begin_counted(&command, &buf, 2 + count);
+	command_add(&command, verb);
+	redis_add_meta_key(&command, &b->options, b->partition);
+	for (unsigned i = 0; i < count; i++)
+		command_add(&command, more[i]);
+	TRY(redis_connection_ask_all(b->master, buf_str(&buf), 1, &router->scratch, &reply));
+	/* Of another type it has no R that anybody could believe; the claim will say so. */
+	if (reply->type == REDIS_REPLY_ERROR && !redis_is_error(reply, STR("WRONGTYPE ")))
+		return refusal(b->master, reply);
+	*text = reply->type == REDIS_REPLY_STRING ? str_of(reply->str, reply->len) : STR("0");
+	return OK;
+}
+
+static struct rc judge(struct redis_router *router, const struct binding *b, int64_t keys,
+                       int64_t elsewhere)
+{
+	struct str strays = arena_printf(&router->scratch, "%lld", (long long)elsewhere);
+	struct str tear[] = { STR("cursor"), STR("torn"), STR("strays"), strays };
+	struct str known = STR("");
+	const char *reason;
+
+	TRY(ask_meta(router, b, STR("HGET"), &STR("strays"), 1, &known));
+	reason = guard_judge(lock_guard(router->guards, b), sighting_of(b, keys + elsewhere));
+	unlock_guard(router->guards);
+	if (!str_eq(known, strays))
+		reason = "the number of the slot's keys on other masters has changed";
+	if (reason) {
+		TRY(ask_meta(router, b, STR("HSET"), tear, 4, &known));
+		log_warn("slot_torn", LOG_STR("topic", b->options.topic),
+		         LOG_INT("partition", b->partition), LOG_INT("slot", b->slot),
+		         LOG_INT("strays", elsewhere), LOG_TEXT("reason", reason), LOG_END);
+	}
+	guard_settle(lock_guard(router->guards, b), sighting_of(b, keys), reason != NULL);
+	unlock_guard(router->guards);
+	return OK;
+}
+
+/* The former master is asked first, for only it can tell a move from a failover. */
+static struct rc find_master(struct redis_router *router, struct binding *b, struct probe *out)
+{
+	router->nodes.stale = true;
+	if (b->master && b->master->context && rc_ok(probe_master(router, b, 0, out)) &&
+	    out->state == SLOT_GONE)
+		TRY(redis_nodes_map_from(&router->nodes, b->master));
+	TRY(redis_nodes_open(&router->nodes, b->slot, &b->master));
+	return probe_master(router, b, 0, out);
+}
+
+static struct rc look(struct redis_router *router, struct binding *b)
+{
+	struct probe before = { .keys = 0 }, after = { .keys = 0 };
+	int64_t elsewhere = 0;
+
+	b->bound = false;
+	TRY(find_master(router, b, &before));
+	if (before.state == SLOT_GONE)
+		return fail_unsettled(b);
+	TRY(count_elsewhere(router, b, &elsewhere));
+	TRY(probe_master(router, b, elsewhere, &after));
+	if (after.state == SLOT_MOVING)
+		return rc_fail(RC_UNAVAILABLE, "Redis: slot %u is moving from %s:%d to %.*s",
+		               b->slot, b->master->host, b->master->port, STR_ARG(after.other));
+	if (before.state != SLOT_HERE || after.state != SLOT_HERE)
+		return fail_unsettled(b);
+	TRY(judge(router, b, after.keys, elsewhere));
+	b->bound = true;
+	b->opening = b->master->openings;
+	b->look++;
+	b->probed_ms = system_now_ms();
+	return OK;
+}
+
+/* ---- routes ---- */
+
+/* The other lane may have seen what this one has not. */
+static bool is_bound(struct redis_router *router, const struct binding *b)
+{
+	const struct guard *guard;
+	bool trusted;
+
+	if (!b->bound || !b->master->context || b->master->openings != b->opening)
+		return false;
+	guard = lock_guard(router->guards, b);
+	trusted = !guard->moving && guard->server == b->master->server;
+	unlock_guard(router->guards);
+	return trusted;
+}
+
+static bool is_probed(const struct binding *b)
+{
+	return system_now_ms() - b->probed_ms < b->options.look_ms / 2;
+}
+
+static bool stands_still(struct redis_router *router, struct binding *b)
+{
+	struct probe found = { .keys = 0 };
+	bool still;
+
+	if (!rc_ok(probe_master(router, b, 0, &found)) || found.state != SLOT_HERE)
+		return false;
+	still = guard_saw_still(lock_guard(router->guards, b), sighting_of(b, found.keys));
+	unlock_guard(router->guards);
+	b->probed_ms = system_now_ms();
+	return still;
+}
+
+bool redis_router_knows(struct redis_router *router, int32_t partition, struct redis_route *out)
+{
+	struct binding *b;
+
+	if (!router->options->cluster) {
+		*out = (struct redis_route){ &router->nodes.first, router->options, 0 };
+		return out->connection->context != NULL;
+	}
+	b = binding_of(router, partition);
+	*out = (struct redis_route){ b->master, &b->options, b->look };
+	return is_bound(router, b) && is_probed(b);
+}
+
+struct rc redis_router_open(struct redis_router *router, int32_t partition, struct redis_route *out)
+{
+	struct binding *b;
+
+	if (!router->options->cluster) {
+		*out = (struct redis_route){ .options = router->options };
+		return redis_nodes_open(&router->nodes, 0, &out->connection);
+	}
+	b = binding_of(router, partition);
+	arena_clear(&router->scratch);
+	if (b->master)
+		redis_connection_close_if_stale(b->master);
+	if (!b->master || !is_bound(router, b) || !(is_probed(b) || stands_still(router, b)))
+		TRY(look(router, b));
+	*out = (struct redis_route){ b->master, &b->options, b->look };
+	return OK;
+}
+
+void redis_router_unbind(struct redis_router *router, int32_t partition)
+{
+	if (router->options->cluster)
+		binding_of(router, partition)->bound = false;
+}

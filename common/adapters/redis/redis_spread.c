@@ -1,0 +1,387 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * An errand becomes one piece or more, a command with a whole key each; pieces become calls.
+ */
+#include "common/adapters/redis/redis_spread.h"
+
+#include <stdlib.h>
+
+#include "common/adapters/redis/redis_calls.h"
+#include "common/adapters/redis/redis_command.h"
+#include "common/adapters/redis/redis_place.h"
+#include "common/adapters/system_clock.h"
+#include "common/base/hash.h"
+#include "common/base/memory.h"
+
+#define METAS_ASKED 8        /* where that of shard 0 is silent: it may be rebuilt */
+#define COUNT_AGAIN_MS 10000 /* an installation may be made anew under the same prefix */
+#define PARTITIONS_MOST 65536
+#define SCRATCH_BYTES 16384
+
+struct topic_count {
+	int32_t partitions; /* 0: not known */
+	int64_t read_ms;
+	bool asked; /* in this run */
+};
+
+struct redis_spread {
+	struct redis_nodes *nodes;
+	struct str prefix;
+	struct topic_count *topics; /* in the order of workers[] */
+	struct arena scratch;       /* of one run */
+};
+
+struct piece {
+	unsigned slot;
+	size_t number; /* in the order of making */
+	struct str command;
+};
+
+struct run {
+	struct redis_spread *spread;
+	struct arena *arena;
+	struct piece *pieces;
+	size_t count, room;
+	redisReply **answers; /* by the number of the piece */
+};
+
+/* Where an errand's pieces are. */
+struct plan {
+	size_t first;
+	int32_t partitions; /* of a key that comes in parts; else 0 */
+};
+
+struct redis_spread *redis_spread_new(struct redis_nodes *nodes)
+{
+	struct redis_spread *spread = memory_new(sizeof(*spread));
+	size_t count = 0;
+
+	while (workers[count])
+		count++;
+	spread->nodes = nodes;
+	spread->prefix = nodes->first.options->prefix;
+	spread->topics = memory_array(count, sizeof(*spread->topics));
+	arena_init(&spread->scratch, SCRATCH_BYTES);
+	return spread;
+}
+
+void redis_spread_free(struct redis_spread *spread)
+{
+	if (!spread)
+		return;
+	arena_release(&spread->scratch);
+	free(spread->topics);
+	free(spread);
+}
+
+static void begin(struct redis_spread *spread)
+{
+	arena_clear(&spread->scratch);
+	for (size_t i = 0; workers[i]; i++)
+		spread->topics[i].asked = false;
+}
+
+/* ---- pieces ---- */
+
+static struct str key_of(const struct redis_spread *spread, struct redis_place place,
+                         struct str name, struct arena *arena)
+{
+	struct buf key;
+
+	buf_init(&key, arena);
+	buf_put(&key, spread->prefix);
+	if (place.worker)
+		redis_put_tag(&key, str_from_c(place.worker->topic), place.partition);
+	buf_put(&key, name);
+	return buf_str(&key);
+}
+
+static void add_piece(struct run *run, struct redis_place place, struct str name,
+                      const struct redis_question *question)
+{
+	struct arena *scratch = &run->spread->scratch;
+	struct str key = key_of(run->spread, place, name, scratch);
+	struct command command;
+	struct buf buf;
+
+	buf_init(&buf, scratch);
+	command_begin_counted(&command, &buf, 2 + question->count);
+	command_add(&command, question->verb);
+	command_add(&command, key);
+	for (unsigned i = 0; i < question->count; i++)
+		command_add(&command, question->more[i]);
+	ARENA_ROOM(scratch, run->pieces, run->count, run->room);
+	run->pieces[run->count] = (struct piece){ redis_slot(key), run->count, buf_str(&buf) };
+	run->count++;
+}
+
+static int by_slot(const void *a, const void *b)
+{
+	const struct piece *x = a, *y = b;
+
+	if (x->slot != y->slot)
+		return x->slot < y->slot ? -1 : 1;
+	return x->number < y->number ? -1 : 1;
+}
+
+/* The call of the first piece, and together of those behind it that have its slot. */
+static struct redis_call call_of(const struct run *run, const struct piece *first, bool together)
+{
+	struct redis_call call = { .slot = first->slot, .commands = first->command, .count = 1 };
+	struct buf buf;
+
+	while (together && first + call.count < run->pieces + run->count &&
+	       first[call.count].slot == call.slot)
+		call.count++;
+	if (call.count == 1)
+		return call;
+	buf_init(&buf, &run->spread->scratch);
+	for (unsigned i = 0; i < call.count; i++)
+		buf_put(&buf, first[i].command);
+	call.commands = buf_str(&buf);
+	return call;
+}
+
+static struct rc run_pieces(struct run *run, bool together)
+{
+	struct arena *scratch = &run->spread->scratch;
+	struct redis_call *calls = arena_alloc(scratch, run->count * sizeof(*calls));
+	const struct piece *piece = run->pieces;
+	size_t count = 0;
+
+	run->answers = (redisReply **)arena_alloc(scratch, run->count * sizeof(void *));
+	if (together && run->count)
+		qsort(run->pieces, run->count, sizeof(*run->pieces), by_slot);
+	for (size_t i = 0; i < run->count; i += calls[count++].count)
+		calls[count] = call_of(run, &run->pieces[i], together);
+	TRY(redis_calls_run(run->spread->nodes, calls, count, run->arena));
+	for (const struct redis_call *call = calls; call < calls + count; call++) {
+		if (call->count > 1 && call->answer->type == REDIS_REPLY_ERROR)
+			return rc_fail(RC_UNAVAILABLE, "Redis: %s", call->answer->str);
+		for (unsigned i = 0; i < call->count; i++, piece++)
+			run->answers[piece->number] =
+				call->count > 1 ? call->answer->element[i] : call->answer;
+	}
+	return OK;
+}
+
+/* ---- how many partitions ---- */
+
+static struct rc ask_metas(struct redis_spread *spread, const struct worker *worker, int32_t from,
+                           int32_t until, int32_t *partitions)
+{
+	struct redis_question question = { STR("HGET"), &STR("partitions"), 1 };
+	struct run run = { .spread = spread, .arena = &spread->scratch };
+
+	for (int32_t p = from; p < until; p++)
+		add_piece(&run, (struct redis_place){ worker, p },
+		          arena_printf(run.arena, "meta:%s:%d", worker->topic, (int)p), &question);
+	TRY(run_pieces(&run, false));
+	for (size_t i = 0; i < run.count; i++) {
+		const redisReply *answer = run.answers[i];
+		int64_t number = 0;
+
+		if (answer->type == REDIS_REPLY_ERROR && !redis_is_error(answer, STR("WRONGTYPE ")))
+			return rc_fail(RC_UNAVAILABLE, "Redis: %s", answer->str);
+		if (str_to_i64(str_of(answer->str, answer->len), &number) && number > 0 &&
+		    number <= PARTITIONS_MOST)
+			*partitions = (int32_t)number;
+	}
+	return OK;
+}
+
+/* 0: not known. A number that is known outlives the failure to read it again. */
+static struct rc count_partitions(struct redis_spread *spread, const struct worker *worker,
+                                  int32_t *out)
+{
+	struct topic_count *topic = spread->topics;
+	struct rc rc = OK;
+
+	for (size_t i = 0; workers[i] != worker; i++)
+		topic++;
+	if (!topic->asked &&
+	    (!topic->partitions || system_now_ms() - topic->read_ms >= COUNT_AGAIN_MS)) {
+		topic->read_ms = system_now_ms();
+		rc = ask_metas(spread, worker, 0, 1, &topic->partitions);
+		if (rc_ok(rc) && !topic->partitions)
+			rc = ask_metas(spread, worker, 1, METAS_ASKED, &topic->partitions);
+	}
+	topic->asked = true;
+	*out = topic->partitions;
+	return topic->partitions ? OK : rc;
+}
+
+/* A worker's key has the partition -1 where it comes in parts, or their number is not known. */
+static struct rc find_place(struct redis_spread *spread, struct str name, struct redis_place *out,
+                            int32_t *partitions)
+{
+	*out = redis_place(name);
+	*partitions = 0;
+	if (!out->worker || out->partition >= 0)
+		return OK;
+	TRY(count_partitions(spread, out->worker, partitions));
+	if (*partitions)
+		out->partition = worker_partition(out->worker, name, *partitions);
+	return OK;
+}
+
+struct rc redis_spread_name(struct redis_spread *spread, struct str name, struct arena *arena,
+                            struct str *out)
+{
+	struct redis_place place;
+	int32_t partitions = 0;
+
+	begin(spread);
+	TRY(find_place(spread, name, &place, &partitions));
+	*out = key_of(spread, place, name, arena);
+	return OK;
+}
+
+/* ---- scanning ---- */
+
+/* Leaves out strays and what only looked alike to the pattern; the others lose their tag. */
+static void keep_ours(const struct redis_spread *spread, const struct redis_connection *master,
+                      struct str beginning, redisReply *keys)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < keys->elements; i++) {
+		redisReply *key = keys->element[i];
+		struct str whole = str_of(key->str, key->len);
+		struct str name = redis_without_tag(str_from(whole, spread->prefix.len));
+
+		if (!str_starts(whole, spread->prefix) || !str_starts(name, beginning) ||
+		    spread->nodes->owners[redis_slot(whole)] != master)
+			continue;
+		memmove(key->str + spread->prefix.len, name.ptr, name.len + 1);
+		key->len = spread->prefix.len + name.len;
+		keys->element[kept++] = key;
+	}
+	keys->elements = kept;
+}
+
+static struct rc scan(struct redis_spread *spread, const struct redis_errand *errand,
+                      struct arena *arena, redisReply **out)
+{
+	struct redis_nodes *nodes = spread->nodes;
+	struct str cursor = errand->question.more[0];
+	int32_t number = redis_cursor_split(&cursor);
+	struct redis_connection *master;
+	int64_t count = 0;
+	struct buf buf;
+	struct rc rc;
+
+	nodes->stale = nodes->stale || str_eq_c(cursor, "0"); /* SCAN is never answered MOVED */
+	TRY(redis_nodes_map(nodes));
+	if (nodes->owning == 0 || !str_to_i64(errand->question.more[1], &count))
+		return rc_fail(RC_UNAVAILABLE, "Redis: the cluster has no master with slots");
+	master = nodes->all[(unsigned)number % nodes->owning];
+	buf_init(&buf, &spread->scratch);
+	command_scan(&buf, cursor, spread->prefix, errand->name.len > 0, errand->name, count);
+	rc = redis_connection_open(master);
+	if (rc_ok(rc))
+		rc = redis_connection_ask_all(master, buf_str(&buf), 1, arena, out);
+	nodes->stale = nodes->stale || !rc_ok(rc);
+	TRY(rc);
+	redis_cursor_join(*out, number, (int32_t)nodes->owning, arena);
+	if ((*out)->type == REDIS_REPLY_ARRAY && (*out)->elements == 2)
+		keep_ours(spread, master, errand->name, (*out)->element[1]);
+	return OK;
+}
+
+static struct rc add_to_layout(struct redis_spread *spread, struct redis_place place,
+                               struct arena *arena, uint64_t *layout)
+{
+	struct str key = key_of(spread, place, STR("probe"), arena);
+	struct redis_connection *master = NULL;
+	redisReply *reply = NULL;
+	struct buf buf;
+
+	buf_init(&buf, arena);
+	command_put(&buf, (struct str[]){ STR("EXISTS"), key }, 2);
+	TRY(redis_nodes_open(spread->nodes, redis_slot(key), &master));
+	TRY(redis_connection_ask_all(master, buf_str(&buf), 1, arena, &reply));
+	if (redis_is_error(reply, STR("MOVED "))) {
+		TRY(redis_nodes_map_from(spread->nodes, master));
+		TRY(redis_nodes_open(spread->nodes, redis_slot(key), &master));
+		TRY(redis_connection_ask_all(master, buf_str(&buf), 1, arena, &reply));
+	}
+	if (redis_is_error(reply, STR("ASK ")) || redis_is_error(reply, STR("MOVED ")))
+		return rc_fail(RC_TRY_AGAIN,
+		               "Redis: slot %u of %s/%d is moving: try again when resharding is "
+		               "over; if it broke off, run redis-cli --cluster fix",
+		               redis_slot(key), place.worker->topic, (int)place.partition);
+	if (reply->type == REDIS_REPLY_ERROR)
+		return rc_fail(RC_UNAVAILABLE, "Redis: %s", reply->str);
+	*layout = hash64_with(*layout + (uint64_t)master->port, str_from_c(master->host));
+	return OK;
+}
+
+struct rc redis_spread_layout(struct redis_spread *spread, struct arena *arena, uint64_t *out)
+{
+	begin(spread);
+	*out = 0;
+	for (const struct worker *const *worker = workers; *worker; worker++) {
+		int32_t partitions = 0;
+
+		TRY(count_partitions(spread, *worker, &partitions));
+		for (int32_t p = 0; p < partitions; p++)
+			TRY(add_to_layout(spread, (struct redis_place){ *worker, p }, arena, out));
+	}
+	return OK;
+}
+
+/* ---- errands ---- */
+
+static bool is_scan(const struct redis_errand *errand)
+{
+	return str_eq(errand->question.verb, STR("SCAN"));
+}
+
+static struct rc add_errand(struct run *run, const struct redis_errand *errand, struct plan *out)
+{
+	struct redis_place place;
+	struct redis_parts parts;
+	int32_t partitions = 0;
+
+	*out = (struct plan){ .first = run->count };
+	if (is_scan(errand))
+		return OK;
+	TRY(find_place(run->spread, errand->name, &place, &partitions));
+	if (!place.worker || place.partition >= 0) {
+		add_piece(run, place, errand->name, &errand->question);
+		return OK;
+	}
+	out->partitions = partitions ? partitions : 1;
+	TRY(redis_parts_ask(&errand->question, out->partitions, &run->spread->scratch, &parts));
+	for (int32_t i = 0; i < parts.count; i++)
+		add_piece(run, (struct redis_place){ place.worker, parts.first + i }, errand->name,
+		          &parts.question);
+	return OK;
+}
+
+struct rc redis_spread_run(struct redis_spread *spread, const struct redis_errand *errands,
+                           unsigned count, bool together, struct arena *arena,
+                           redisReply **answers_out)
+{
+	struct run run = { .spread = spread, .arena = arena };
+	struct plan *plans;
+
+	begin(spread);
+	plans = arena_alloc(&spread->scratch, count * sizeof(*plans));
+	for (unsigned i = 0; i < count; i++)
+		TRY(add_errand(&run, &errands[i], &plans[i]));
+	TRY(run_pieces(&run, together));
+	for (unsigned i = 0; i < count; i++) {
+		redisReply *const *answers = run.answers + plans[i].first;
+
+		if (is_scan(&errands[i]))
+			TRY(scan(spread, &errands[i], arena, &answers_out[i]));
+		else if (plans[i].partitions)
+			answers_out[i] = redis_parts_merge(&errands[i].question,
+			                                   plans[i].partitions, answers, arena);
+		else
+			answers_out[i] = answers[0];
+	}
+	return OK;
+}
