@@ -39,6 +39,7 @@ import steady  # noqa: E402
 import sweep  # noqa: E402
 from rig import Place, program  # noqa: E402
 from rig.redis import Redis  # noqa: E402
+from rig.redis_cluster import RedisCluster  # noqa: E402
 from rig.servers import Broker, RedisServer  # noqa: E402
 from rig.workers import WORKERS, Fleet, cpu_s, tallyctl  # noqa: E402
 from work import Ladder  # noqa: E402
@@ -93,12 +94,14 @@ class Bench:
         self.broker = Broker(scratch / "broker")
         self.broker.environment["BROKER_JVM"] = "-XX:TieredStopAtLevel=4"  # as in operation
         self.redis = RedisServer(scratch / "redis")
+        self.cluster = (RedisCluster(scratch / "cluster", options.cluster) if options.cluster
+                        else None)
         self.inexact: list[str] = []
         self.figures: dict[str, dict] = {}
 
     def start(self) -> None:
         self.broker.start()
-        self.redis.start()
+        (self.cluster or self.redis).start()
         self.warm_up()
 
     def warm_up(self) -> None:
@@ -120,9 +123,12 @@ class Bench:
 
     def stop(self) -> None:
         self.broker.stop()
-        self.redis.stop()
+        (self.cluster or self.redis).stop()
 
     def server_pids(self) -> dict[str, int]:
+        if self.cluster:
+            return {"broker": self.broker.pid, **{f"Redis {number}": node.pid for number, node
+                                                  in enumerate(self.cluster.nodes, 1)}}
         return {"broker": self.broker.pid, "Redis": self.redis.pid}
 
     def new_place(self, name: str) -> Place:
@@ -132,9 +138,12 @@ class Bench:
         return place
 
     def empty_place(self, name: str) -> Place:
-        with Redis(self.redis.url) as redis:
-            redis.command("FLUSHALL")
-        return Place(self.broker.address, self.redis.url, f"{name}.", "", f"{name}.")
+        servers = self.cluster.nodes if self.cluster else [self.redis]
+        for server in servers:
+            with Redis(server.url) as redis:
+                redis.command("FLUSHALL")
+        return Place(self.broker.address, servers[0].url, f"{name}.", "", f"{name}.",
+                     "cluster" if self.cluster else "single")
 
     def check(self, name: str, place: Place, limit: int = 0) -> None:
         report = check.check(self.ladder.expected(limit), place)
@@ -172,7 +181,7 @@ class Bench:
         self.figures[name] = {
             "events_per_s": result.rate, "seconds": result.seconds, "limit": limit,
             "program_cpu_s": result.per_million(result.workers), "broker_cpu_s": cpu["broker"],
-            "redis_cpu_s": cpu["Redis"],
+            "redis_cpu_s": sum(seconds for server, seconds in cpu.items() if server != "broker"),
             "workers": {usage.name: {"cpu_s": usage.cpu_s / result.events * job.MILLION,
                                      "peak_mb": usage.peak_mb} for usage in result.workers},
             "servers_peak_mb": {usage.name: usage.peak_mb for usage in result.servers}}
@@ -332,6 +341,7 @@ RUNS: dict[str, Callable[[Bench, str], None]] = {
     "months": lambda bench, name: bench.months(name),
     "recalculate": lambda bench, name: bench.recalculate(name),
 }
+ON_CLUSTER = ("one",)  # the others read Redis by name
 
 
 def machine() -> str:
@@ -434,7 +444,12 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--only", action="append", choices=list(RUNS), metavar="RUN",
                         help="one of " + ", ".join(RUNS) + "; prints the figures, not the table")
     parser.add_argument("--keep", action="store_true", help="keep logs and data, say where")
+    parser.add_argument("--cluster", type=int, default=0, metavar="MASTERS",
+                        help="a Redis Cluster of so many masters instead of one Redis; for --only "
+                        + " and ".join(ON_CLUSTER))
     options = parser.parse_args()
+    if options.cluster and not set(options.only or RUNS) <= set(ON_CLUSTER):
+        parser.error("--cluster needs --only " + " or ".join(ON_CLUSTER))
     options.events = int(os.environ.get("N", "250000" if options.quick else "1000000"))
     options.rate = int(os.environ.get("RATE", "5000"))
     options.seconds = int(os.environ.get("SECONDS_STEADY", "5" if options.quick else "8"))

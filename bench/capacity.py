@@ -59,9 +59,8 @@ installation grows.
   copies of the log cost the brokers more.
 - **Processes and partitions** suffice for the dearer end, with each core {busy:.0%} busy. Choose
   the partitions at first: their number can never change.
-- **Redis runs commands on one core**, and Redis Cluster is not supported. Where one Redis is not
-  enough, divide the company into installations, each with its `topic.prefix`, `group.prefix` and
-  Redis.
+- **Redis runs commands on one core**. Where one Redis is not enough, use a
+  [Redis Cluster](REDIS-CLUSTER.md), with 8 partitions a master or more.
 
 ## Measured
 On {cores} cores, with broker and Redis on them, one process of each worker and {events:,} events.
