@@ -95,6 +95,12 @@ const struct log_event log_events[] = {
 	{ "shard_in_danger", LOG_WARN,
 	  "The shard's previous owners crashed: records `from` up to `until` are processed in "
 	  "small steps, to isolate a record that may have caused it." },
+	{ "slot_torn", LOG_WARN,
+	  "Redis Cluster: the shard may have lost keys while its `slot` moved, so it is rebuilt; "
+	  "see `reason`. `strays`: keys of the slot on other masters." },
+	{ "slot_unchecked", LOG_WARN,
+	  "Redis Cluster: the server does not count the keys of a slot, so keys that are lost in "
+	  "resharding go unnoticed. Run tallyctl verify after resharding." },
 	{ "timer_unwritten", LOG_WARN,
 	  "A due timer could not be written to the input topic; it is retried. See `error`." },
 	{ "transaction_call_waits", LOG_WARN,

@@ -7,7 +7,7 @@ and the numbering of every worker's outputs. Says what differs, a few of each ki
 rest as a count. Exit status 0: all equal; 1: something differs; 2: it could not be checked.
 
 usage: check.py PEOPLE.json EVENTS.tsv --brokers B --redis URL [--limit N]
-                [--topic-prefix P] [--redis-prefix P]
+                [--topic-prefix P] [--redis-prefix P] [--redis-mode cluster]
 """
 from __future__ import annotations
 
@@ -24,6 +24,7 @@ sys.path[:0] = [str(Path(__file__).resolve().parent),
 import oracle  # noqa: E402
 from rig import Place, kafka  # noqa: E402
 from rig.redis import Redis, RedisError  # noqa: E402
+from rig.redis_cluster import reader  # noqa: E402
 
 SHOWN = 5                 # differences of one kind that are shown in full
 COMMISSION_KEYS = 50000   # commission:<id> keys that are looked at, evenly chosen
@@ -263,7 +264,7 @@ def check(expected: oracle.Expected, place: Place) -> Report:
     report = Report()
     emitted = check_commissions(report, expected, place)
     check_dead_letters(report, expected, place)
-    with Redis(place.redis_url) as redis:
+    with reader(place) as redis:
         check_redis(report, expected, emitted, redis, place.redis_prefix)
     check_sequence(report, place)
     return report
@@ -277,13 +278,15 @@ def parse(words: Iterable[str] | None = None) -> argparse.Namespace:
     parser.add_argument("--redis", required=True, metavar="URL")
     parser.add_argument("--topic-prefix", default="")
     parser.add_argument("--redis-prefix", default="")
+    parser.add_argument("--redis-mode", choices=("single", "cluster"), default="single")
     parser.add_argument("--limit", type=int, default=0, help="only the first N events were sent")
     return parser.parse_args(words)
 
 
 def main() -> int:
     options = parse()
-    place = Place(options.brokers, options.redis, options.topic_prefix, options.redis_prefix)
+    place = Place(options.brokers, options.redis, options.topic_prefix, options.redis_prefix,
+                  redis_mode=options.redis_mode)
     try:
         people = json.loads(Path(options.people).read_text())
         report = check(oracle.compute(people, [options.events], options.limit), place)

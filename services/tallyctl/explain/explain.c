@@ -8,6 +8,7 @@
  */
 #include "services/tallyctl/explain/explain.h"
 
+#include "common/adapters/redis/redis_place.h"
 #include "services/tallyctl/expired.h"
 #include "services/tallyctl/explain/explain_history.h"
 #include "services/tallyctl/publish/kind.h"
@@ -222,11 +223,11 @@ static bool is_uuid(struct str word)
 static struct rc explain_word(struct explain *x, struct str word, struct str member)
 {
 	struct str prefix = str_from_c(x->session.config->redis_prefix);
+	struct str name = redis_without_tag(str_from(word, prefix.len));
 	bool found = false;
 
-	if (prefix.len && str_starts(word, prefix) &&
-	    verify_owner_of_key(str_from(word, prefix.len)) >= 0)
-		word = str_from(word, prefix.len);
+	if (str_starts(word, prefix) && verify_owner_of_key(name) >= 0)
+		word = name;
 	if (str_starts(word, STR("commission:")))
 		word = str_from(word, 11);
 	else if (str_starts(word, STR("order:")))

@@ -144,30 +144,51 @@ static int64_t memory_limit(struct str info)
 	return own > 0 ? own : info_number(info, "total_system_memory");
 }
 
-static struct rc check_redis(struct doctor *d, struct findings *f, struct buf *note)
+static void check_server(const struct redis_server *server, struct findings *f)
 {
-	int64_t used, limit;
+	int64_t used = info_number(server->info, "used_memory");
+	int64_t limit = memory_limit(server->info);
 
-	TRY(redis_admin_info(d->session.redis, d->session.memory, &d->info));
-	d->has |= NEED_REDIS;
-	used = info_number(d->info, "used_memory");
-	limit = memory_limit(d->info);
-	if (info_has(d->info, "role:slave"))
-		findings_error(f, STR(""),
+	if (info_has(server->info, "role:slave"))
+		findings_error(f, server->address,
 		               "it is a replica and accepts no writes: redis.url must point to "
 		               "the primary");
-	if (info_has(d->info, "rdb_last_bgsave_status:err") ||
-	    info_has(d->info, "aof_last_write_status:err"))
-		findings_error(f, STR(""),
+	if (info_has(server->info, "rdb_last_bgsave_status:err") ||
+	    info_has(server->info, "aof_last_write_status:err"))
+		findings_error(f, server->address,
 		               "it could not save its data: see its log; its disk may be full");
 	if (limit > 0 && used * 100 / limit >= FULL_PERCENT)
-		findings_error(f, STR(""),
+		findings_error(f, server->address,
 		               "%" PRId64 " %% of its memory is used: add memory, or raise "
 		               "maxmemory; when it is full, processing stops",
 		               used * 100 / limit);
+	if (server->address.len && info_number(server->info, "connected_slaves") == 0)
+		findings_warning(f, server->address,
+		                 "this master has no replica: add one, or shards wait while it "
+		                 "is down");
+}
+
+static struct rc check_redis(struct doctor *d, struct findings *f, struct buf *note)
+{
+	struct redis_server *servers;
+	int64_t used = 0, limit = 0;
+	unsigned count;
+
+	TRY(redis_admin_servers(d->session.redis, d->session.memory, &servers, &count));
+	d->info = servers[0].info;
+	d->has |= NEED_REDIS;
+	for (unsigned i = 0; i < count; i++) {
+		check_server(&servers[i], f);
+		used += info_number(servers[i].info, "used_memory");
+		limit += memory_limit(servers[i].info);
+	}
+	if (!rc_ok(redis_admin_check_slots(d->session.redis)))
+		findings_warning(f, STR(""), "%s", rc_text());
 	buf_printf(note, "%" PRId64 " MB used", used / 1000000);
 	if (limit > 0)
 		buf_printf(note, " of %" PRId64, limit / 1000000);
+	if (servers[0].address.len)
+		buf_printf(note, " on %u masters", count);
 	return OK;
 }
 

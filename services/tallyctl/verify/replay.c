@@ -238,6 +238,8 @@ static struct rc replay_worker(struct replaying *r, struct json *j)
 
 	TRY(audit_read_cursors(a));
 	TRY(audit_begin(a, &sink));
+	TRY(redis_admin_write_partitions(r->scratch, str_from_c(a->fleet->worker->topic),
+	                                 a->fleet->partitions));
 	for (int32_t p = 0; p < a->fleet->partitions; p++) {
 		int64_t end;
 

@@ -67,6 +67,7 @@ class Place:
     topic_prefix: str = ""
     redis_prefix: str = ""
     group_prefix: str = ""
+    redis_mode: str = "single"
 
     def topic(self, name: str) -> str:
         return self.topic_prefix + name
@@ -78,4 +79,6 @@ class Place:
         own.update(TALLY_BROKERS=self.brokers, TALLY_REDIS_URL=self.redis_url,
                    TALLY_TOPIC_PREFIX=self.topic_prefix, TALLY_REDIS_PREFIX=self.redis_prefix,
                    TALLY_GROUP_PREFIX=self.group_prefix)
+        if self.redis_mode != "single":
+            own.update(TALLY_REDIS_MODE=self.redis_mode)
         return own
