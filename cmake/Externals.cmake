@@ -43,8 +43,8 @@ function(tally_external_rdkafka)
   set(archive "${TALLY_CLIENTS}/lib/librdkafka.a")
   if(NOT EXISTS "${archive}")
     tally_external(rdkafka "rdkafka>=2.14.2")
-    message(WARNING "The system's librdkafka lacks the patches in deploy/setup/librdkafka: a worker "
-                    "may have to be restarted after a broker has left the cluster. Run: make setup")
+    message(WARNING "The system's librdkafka lacks the patches in deploy/setup/librdkafka: workers "
+                    "may need a restart after a broker has left the cluster. Run: make setup")
     return()
   endif()
   tally_external(lz4 liblz4)

@@ -66,9 +66,8 @@ const struct output balances_measures = {
 
 static const struct redis_key keys[] = {
 	{ "cover:stock", "sorted set",
-	  "<product_id>:<location_id> of all stock that has a count, the scarcest first: 1 "
-	  "oversold, "
-	  "2 sold out, else 2 + cover_days; 10^9 without demand",
+	  "<product_id>:<location_id> of all stock that has a count, the scarcest first: "
+	  "1 oversold, 2 sold out, else 2 + cover_days; 10^9 without demand",
 	  STR_INIT("cover:"), NULL },
 	{ "locations:<product_id>", "sorted set",
 	  "the locations where it has a count, with score 1", STR_INIT("locations:"), NULL },
