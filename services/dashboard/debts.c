@@ -6,6 +6,8 @@
 #include "common/base/timestamp.h"
 #include "services/dashboard/document.h"
 
+#define OWED_MOST (INT64_MAX / DEBTS_MOST) /* more than any order can cost; sums fit */
+
 void debts_init(struct debts *debts)
 {
 	*debts = (struct debts){ .read = false };
@@ -36,8 +38,12 @@ bool debt_concerns(const struct debt *debt, struct str kind, struct str id)
 static bool take_order(struct debts *debts, yyjson_val *order, struct debt *out)
 {
 	yyjson_val *owner = yyjson_arr_get_first(yyjson_obj_get(order, "splits"));
+	int64_t amount_minor = yyjson_get_sint(yyjson_obj_get(order, "amount"));
+	int64_t collected_minor = yyjson_get_sint(yyjson_obj_get(order, "collected"));
 	struct arena *memory = &debts->memory;
 
+	if (collected_minor < 0 || collected_minor >= amount_minor || amount_minor > OWED_MOST)
+		return false;
 	*out = (struct debt){
 		.order_id = document_text(order, "order_id", memory),
 		.channel_id = document_text(order, "channel_id", memory),
@@ -46,10 +52,9 @@ static bool take_order(struct debts *debts, yyjson_val *order, struct debt *out)
 		.units = { document_text(owner, "team_id", memory),
 		           document_text(owner, "city_id", memory),
 		           document_text(owner, "region_id", memory) },
-		.owed_minor = yyjson_get_sint(yyjson_obj_get(order, "amount")) -
-		              yyjson_get_sint(yyjson_obj_get(order, "collected")),
+		.owed_minor = amount_minor - collected_minor,
 	};
-	return yyjson_equals_str(yyjson_obj_get(order, "status"), "open") && out->owed_minor > 0 &&
+	return yyjson_equals_str(yyjson_obj_get(order, "status"), "open") &&
 	       date_parse(document_text(order, "pay_by", memory), &out->due_day) &&
 	       out->due_day < debts->today;
 }
@@ -110,7 +115,7 @@ void debt_sum_add(struct debt_sum *sum, const struct debt *debt)
 {
 	if (sum->orders++ == 0)
 		sum->due_day = debt->due_day;
-	sum->owed_minor += debt->owed_minor; /* DEBTS_MOST of 10^15 fit */
+	sum->owed_minor += debt->owed_minor;
 }
 
 void debt_sums_init(struct debt_sums *sums, const struct debts *debts, struct arena *arena)

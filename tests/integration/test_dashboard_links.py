@@ -321,7 +321,8 @@ def must_show_balances(dashboard: Dashboard, place: Place, key: str) -> None:
     """What is one's own is there: overdue orders, the account, scores; these by whose team one was
     in, and with pay only where the link has it."""
     def ask(words: tuple[str, ...], path: str) -> Any:
-        status, _, body = dashboard.get(f"/api/v1/{path}", **bearer(link(place, key, *words)["url"]))
+        headers = bearer(link(place, key, *words)["url"])
+        status, _, body = dashboard.get(f"/api/v1/{path}", **headers)
         must(status == 200, f"{words}: {path}: {status} {body!r}")
         return json.loads(body)
 

@@ -29,6 +29,7 @@ const VIEWS = { "": views.overview, tree: views.tree, board: views.board, list: 
 	overdue: later("./overdue.js", "overdue"), accounts: later("./partners.js", "accounts"),
 	account: later("./partners.js", "account"), scorecards: later("./scores.js", "scorecards"),
 	scores: later("./scores.js", "scores") };
+const OF_BALANCES = ["stock", "overdue", "accounts", "account", "scorecards"]; // views under that link
 const READ_MS = 5000; // at most so often while events come
 const SAY_MS = 2500, PLACE_MS = 300;
 const OF_OPERATORS = ["shards", "refusals"]; // they change without a figure that changes
@@ -88,8 +89,10 @@ function say() {
 // How many alerts want somebody, beside the link to them.
 function mind() {
 	const { critical = 0, warning = 0, info = 0 } = live?.alerts ?? {}, many = critical + warning + info;
-	at("fires").className = critical ? "critical" : "";
-	at("fires").textContent = many ? ` ${count(many)}` : "";
+	if (at("fires")) { // a partner's link shows no alerts
+		at("fires").className = critical ? "critical" : "";
+		at("fires").textContent = many ? ` ${count(many)}` : "";
+	}
 	reach();
 }
 
@@ -107,7 +110,7 @@ function dress() {
 		node.textContent = word(node.dataset.word);
 	at("language").textContent = language() === "zh" ? "English" : "\u4e2d\u6587";
 	at("language").lang = language() === "zh" ? "en" : "zh";
-	const here = route();
+	const here = OF_BALANCES.includes(route()[0]) && shows().company ? ["balances"] : route();
 	at("nav").setAttribute("aria-label", word("views"));
 	const links = live?.viewer && live.viewer.kind !== "company" ? own(live.viewer)
 		: NAV.filter(([name]) => name !== "shards" || shows().all);

@@ -12,39 +12,45 @@ import { stockTable } from "./stock.js";
 import { teach, word } from "./words.js";
 
 const FIRST = 8; // rows of an answer; the others are a click away
-const PARTNERS = 1000;
+const MOST = 1000; // rows of one request
 
-// many: how many there are in all; page: the view that has them.
-const answer = (question, page, many, ...nodes) => node("section", { "aria-label": word(question) },
-	node("h2", {}, link(word(question), page)), nodes,
-	many > FIRST ? node("p", {}, link(word("allOfThem", f.count(many)), page)) : null);
+const answer = (question, page, ...nodes) => node("section", { "aria-label": word(question) },
+	node("h2", {}, link(word(question), page)), nodes);
+
+// The first of so many rows as a table, whose file has the whole list; page: the view that has all of them.
+const first = (rows, many, page, whole, table) => [
+	table(rows.slice(0, Math.min(many, FIRST)), many > FIRST ? whole : null),
+	many > FIRST ? node("p", {}, link(word("allOfThem", f.count(many)), page)) : null];
 
 function sellsOut({ rows, total: watched, within_week: many }) {
-	return answer("sellsOut", "stock", many, many ? stockTable(word("lastsLess"), rows.slice(0, many), null, true)
+	return answer("sellsOut", "stock", many ? first(rows, many, "stock", many > MOST ? "stock" : `stock?count=${many}`,
+		(some, whole) => stockTable(word("lastsLess"), some, whole, true))
 		: node("p", {}, word(watched ? "stockLasts" : "noStock")));
 }
+
+const partnersOf = (key, rows, columns) => first(rows, rows.length, "accounts", "partners",
+	(some, whole) => partnerTable(key, word(`${key}Are`), some, columns, whole));
 
 function owes(late, partners) {
 	const owing = partners.filter((row) => row.overdue || row.used_ppm >= NEAR)
 		.sort((a, b) => (b.overdue ?? 0) - (a.overdue ?? 0) || (b.used_ppm ?? 0) - (a.used_ppm ?? 0));
-	return answer("whoOwes", "overdue", 0, total(late), owing.length ? partnerTable("owing", word("owingAre"),
-		owing.slice(0, FIRST), ["overdue", "days", "owed", "limit", "used"]) : null,
-	owing.length > FIRST ? node("p", {}, link(word("allOfThem", f.count(owing.length)), "accounts")) : null,
-	sums("payee", late.owners.slice(0, FIRST)),
-	late.owners.length > FIRST ? node("p", {}, link(word("allOfThem", f.count(late.owners.length)), "overdue")) : null);
+	return answer("whoOwes", "overdue", total(late),
+		owing.length ? partnersOf("owing", owing, ["overdue", "days", "owed", "limit", "used"]) : null,
+		first(late.owners, late.owners.length, "overdue", "overdue/company/all",
+			(some, whole) => sums("payee", some, whole)));
 }
 
 function breaking(partners) {
 	const rows = partners.filter(breaks);
-	return answer("whoBreaks", "accounts", rows.length, rows.length ? partnerTable("breaking", word("breakingAre"),
-		rows.slice(0, FIRST), ["breaches", "contract"]) : node("p", {}, word("noBreaches")));
+	return answer("whoBreaks", "accounts", rows.length ? partnersOf("breaking", rows, ["breaches"])
+		: node("p", {}, word("noBreaches")));
 }
 
 export async function balances() {
 	const [stock, late, partners] = await Promise.all([ask(`${path("stock")}?count=${FIRST}`),
-		ask(`${path("overdue", "company", "all")}?count=1`), ask(`${path("partners")}?count=${PARTNERS}`), now()]);
+		ask(`${path("overdue", "company", "all")}?count=1`), ask(`${path("partners")}?count=${MOST}`), now()]);
 	return [title(word("balances")), tabs("balances"), sellsOut(stock), owes(late, partners.rows), breaking(partners.rows),
-		notAll({ complete: partners.complete && partners.total <= PARTNERS }), asof(stock)].flat();
+		notAll({ complete: partners.complete && partners.total <= MOST }), asof(stock)].flat();
 }
 
 teach({

@@ -149,6 +149,9 @@ export const dayName = (day) => new Intl.DateTimeFormat(locale(), { weekday: "sh
 export const date = (day) => new Intl.DateTimeFormat(locale(), { dateStyle: "medium", timeZone: "UTC" })
 	.format(Date.parse(`${day}T00:00:00Z`));
 
+// The same of an instant, where the reader is.
+export const dateOf = (text) => new Intl.DateTimeFormat(locale(), { dateStyle: "medium" }).format(new Date(text));
+
 export function daysIn(month) {
 	const [year, number] = month.split("-").map(Number);
 	return new Date(Date.UTC(year, number, 0)).getUTCDate();

@@ -10,12 +10,12 @@ import { colon, teach, word } from "./words.js";
 const owed = () => [numbers("overdue", (row) => row.owed, f.money), numbers("daysOverdue", (row) => row.days)];
 
 // Where there is somebody behind any of them; kind: payee or partner.
-export const sums = (kind, rows) => (rows.some((row) => row.id) ? sortable(`overdue-${kind}`,
+export const sums = (kind, rows, whole) => (rows.some((row) => row.id) ? sortable(`overdue-${kind}`,
 	word(`overdueBy_${kind}`), [{ head: word(kind === "payee" ? "orderOwner" : kind), sort: (row) => row.name ?? row.id,
 		cell: (row) => (row.id ? link(called(row.id, row.name),
 			...(kind === "payee" ? ["overdue", kind] : ["account"]), row.id)
 		: word(shows().company ? `without_${kind}` : "others_")) },
-	...owed(), numbers("orders", (row) => row.orders)], rows) : null);
+	...owed(), numbers("orders", (row) => row.orders)], rows, whole) : null);
 
 // How much it is in all, in words.
 export const total = (answer) => [node("p", {}, answer.total ? word("overdueIs", f.money(answer.owed),

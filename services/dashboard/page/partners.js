@@ -16,13 +16,13 @@ const used = (ppm, row) => node("span", { class: row.owed > row.credit_limit ? "
 	f.percent(ppm));
 
 const contract = (row) => (row.in_force === undefined ? "" : !row.in_force ? node("span", { class: "warn" },
-	word("notInForce")) : row.valid_to ? word("runsUntil", f.instant(row.valid_to)) : word("openEnded"));
+	word("notInForce")) : row.valid_to ? word("runsUntil", f.dateOf(row.valid_to)) : word("openEnded"));
 
 export const breaks = (row) => Object.keys(row.breaches ?? {}).length > 0;
 
 // In words, as a link to their alerts.
-const breaches = (row) => (breaks(row) ? link(Object.entries(row.breaches).map(([name, many]) =>
-	word(`breach_${name}`) + (many > 1 ? aside(f.count(many)) : "")).join(comma()), "alerts", "partner", row.id) : "");
+const breaches = (row) => link(Object.entries(row.breaches).map(([name, many]) =>
+	word(`breach_${name}`) + (many > 1 ? aside(f.count(many)) : "")).join(comma()), "alerts", "partner", row.id);
 
 const COLUMNS = {
 	owed: () => numbers("owed", (row) => row.owed, f.money),
@@ -30,7 +30,8 @@ const COLUMNS = {
 	used: () => numbers("limitUsed", (row) => row.used_ppm, used),
 	overdue: () => numbers("overdue", (row) => row.overdue, f.money),
 	days: () => numbers("daysOverdue", (row) => row.overdue_days),
-	breaches: () => ({ head: word("breaches"), optional: true, cell: breaches }),
+	breaches: () => ({ head: word("breaches"), optional: true,
+		cell: (row) => (breaks(row) ? node("span", { class: "phrase" }, breaches(row)) : "") }),
 	terms: () => numbers("creditDays", (row) => row.credit_days),
 	contract: () => ({ head: word("partnerContract"), time: true, optional: true, cell: contract }),
 };
@@ -74,7 +75,7 @@ export async function account(id) {
 		breaks(one) ? node("p", {}, node("b", {}, `${word("breaches")}${colon()}`), breaches(one)) : null,
 		one.in_force === undefined ? null : [node("h2", {}, word("terms")), facts([["partnerContract", contract(one)],
 			["regions", one.in_force && regions], ["creditLimit", one.credit_limit && f.money(one.credit_limit)],
-			["creditDays", one.credit_days?.toString()], ["reconciled", one.counted && f.instant(one.counted)]])],
+			["creditDays", one.credit_days?.toString()], ["reconciled", one.counted && f.dateOf(one.counted)]])],
 		node("h2", {}, word("overdue")), total(late), orders,
 		scores.length ? [node("h2", {}, word("scores")), scores] : null, asof(one)].flat(2);
 }
@@ -96,7 +97,7 @@ teach({
 	terms: ["Terms", "合作条款"],
 	partnerContract: ["Contract", "合同"],
 	notInForce: ["not in force", "不在有效期内"],
-	runsUntil: ["until {0}", "至 {0}"],
+	runsUntil: ["ends {0}", "{0}到期"],
 	openEnded: ["open-ended", "长期有效"],
 	regions: ["Regions", "授权区域"],
 	everywhere: ["all", "不限"],
