@@ -25,7 +25,8 @@ set(TALLY_TESTS_WIDE integration/add_a_worker integration/cluster integration/fa
 set(TALLY_TESTS_FIRST conformance/broker_trouble integration/add_a_worker integration/upgrade
     integration/fault_matrix integration/cluster integration/strained integration/redis_emptied
     integration/out_of_memory integration/tls integration/ctl_explain integration/ctl_repair
-    integration/dashboard_browser integration/poison integration/demo integration/ladder_50k)
+    integration/dashboard_browser integration/dashboard_balances integration/poison integration/demo
+    integration/ladder_50k)
 # `make test` leaves these to `make test-slow`: other builds of the product, broken environments,
 # and what reads much although little of it changes. They have the label slow_LEVEL.
 set(TALLY_TESTS_SLOW conformance/broker_trouble integration/add_a_worker integration/cluster

@@ -13,6 +13,7 @@
 #include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "common/reference/reference.h"
+#include "events.h"
 #include "services/tallyctl/outputs.h"
 #include "services/tallyctl/session.h"
 
@@ -58,19 +59,17 @@ static struct rc take_words(const struct invocation *invocation, struct web_pass
 
 static bool is_known(const struct reference *ref, const struct web_pass *pass, int64_t now_ms)
 {
-	struct units units = reference_units(ref, pass->id, now_ms);
+	const struct unit_defined *unit;
+	unsigned place = 0;
 
 	if (str_eq(pass->kind, STR("payee")))
 		return reference_knows_payee(ref, pass->id);
 	if (str_eq(pass->kind, STR("partner")))
 		return reference_partner(ref, pass->id, now_ms) != NULL;
-	if (str_eq(pass->kind, STR("city")))
-		return str_eq(units.city_id, pass->id);
-	if (str_eq(pass->kind, STR("region")))
-		return str_eq(units.region_id, pass->id);
-	/* An unknown unit is taken for a team. */
-	return str_eq(units.team_id, pass->id) &&
-	       reference_name(ref, STR("team"), pass->id).ptr != NULL;
+	while ((unit = reference_next_unit(ref, now_ms, &place)) != NULL)
+		if (str_eq(unit->unit_id, pass->id))
+			return str_eq(unit->kind, pass->kind);
+	return false;
 }
 
 static struct rc look_up(struct session *session, const struct web_pass *pass, struct str *name)
