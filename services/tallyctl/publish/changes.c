@@ -57,7 +57,8 @@ static struct record_table table_of(const struct telling *t, const struct defini
 static bool is_told_apart(const struct telling *t, struct str column)
 {
 	return str_eq_c(column, t->kind->id_field) || str_eq(column, STR("name")) ||
-	       str_eq(column, STR("valid_from"));
+	       str_eq(column, STR("valid_from")) ||
+	       (kind_row_value(t->kind) && record_field(kind_rows(t->kind)->type, column));
 }
 
 static void put_sign(struct buf *out, bool *first)
@@ -66,8 +67,8 @@ static void put_sign(struct buf *out, bool *first)
 	*first = false;
 }
 
-/* "level 1 -> 2", or of a new record "level 2". */
-static void put_cells(const struct telling *t, const struct record_table *now,
+/* "level 1 -> 2", or of a new record "level 2". True: nothing was said. */
+static bool put_cells(const struct telling *t, const struct record_table *now,
                       const struct str *was)
 {
 	bool first = true;
@@ -87,6 +88,46 @@ static void put_cells(const struct telling *t, const struct record_table *now,
 	}
 	if (first && was && now->without)
 		buf_put_lit(t->out, "  in parts that do not fit into a line");
+	return first;
+}
+
+/* ---- floors -------------------------------------------------------------------------- */
+
+/* Of the entry that names just this channel, or none. */
+static struct str floor_text(const struct telling *t, const struct product_defined *product,
+                             struct str channel_id)
+{
+	for (uint32_t i = 0; product && i < product->floors.count; i++)
+		if (str_eq(product->floors.items[i].channel_id, channel_id))
+			return amount_text(t->memory, product->floors.items[i].floor_minor,
+			                   t->document->tables.currency);
+	return STR("none");
+}
+
+/* "floor on web 90.00 -> 85.00" */
+static void put_floor(const struct telling *t, const struct product_defined *now,
+                      const struct product_defined *was, struct str channel_id, bool *first)
+{
+	struct str old = floor_text(t, was, channel_id), floor = floor_text(t, now, channel_id);
+
+	if (str_eq(old, floor))
+		return;
+	put_sign(t->out, first);
+	buf_printf(t->out, "floor %s%.*s%s", channel_id.ptr ? "on " : "", STR_ARG(channel_id),
+	           channel_id.ptr ? " " : "");
+	if (was)
+		buf_printf(t->out, "%.*s -> ", STR_ARG(old));
+	buf_put(t->out, floor);
+}
+
+static void put_floors(const struct telling *t, const struct product_defined *now,
+                       const struct product_defined *was, bool first)
+{
+	for (uint32_t i = 0; i < now->floors.count; i++)
+		put_floor(t, now, was, now->floors.items[i].channel_id, &first);
+	for (uint32_t i = 0; was && i < was->floors.count; i++)
+		if (str_eq(floor_text(t, now, was->floors.items[i].channel_id), STR("none")))
+			put_floor(t, now, was, was->floors.items[i].channel_id, &first);
 }
 
 /* ---- targets ------------------------------------------------------------------------- */
@@ -187,7 +228,7 @@ static void put_examples(const struct telling *t, const struct plan_defined *pla
 	}
 }
 
-static void put_plan(const struct telling *t, const struct definition *d)
+static void put_lines(const struct telling *t, const struct definition *d)
 {
 	struct record_table table = table_of(t, d);
 	struct str rest;
@@ -200,7 +241,8 @@ static void put_plan(const struct telling *t, const struct definition *d)
 
 		buf_printf(t->out, "    %.*s\n", STR_ARG(line));
 	}
-	put_examples(t, d->record);
+	if (t->kind->defined_type == &plan_defined_type)
+		put_examples(t, d->record);
 }
 
 /* ---- one line for each --------------------------------------------------------------- */
@@ -243,15 +285,19 @@ static void put_record(const struct telling *t, const struct definition *d)
 		           ((const struct plan_defined *)d->record)->version);
 	else if (t->kind->defined_type == &target_defined_type && !d->withdrawn)
 		put_target(t, d->record, old ? old->record : NULL);
+	else if (t->kind->defined_type == &product_defined_type && !d->withdrawn)
+		put_floors(t, d->record, old ? old->record : NULL,
+		           put_cells(t, &now, old ? was.lines[0] : NULL));
 	else if (!d->withdrawn)
-		put_cells(t, &now, old ? was.lines[0] : NULL);
+		(void)put_cells(t, &now, old ? was.lines[0] : NULL);
 	if (!d->withdrawn && old && old->from_ms <= d->from_ms &&
 	    !catalog_held(t->catalog, d->kind, d->id, d->from_ms))
 		buf_put_lit(t->out, "  in force again");
 	put_time(t, d);
 	buf_put_char(t->out, '\n');
-	if (t->kind->defined_type == &plan_defined_type && !d->withdrawn)
-		put_plan(t, d);
+	if (!d->withdrawn && (t->kind->defined_type == &plan_defined_type ||
+	                      t->kind->defined_type == &scorecard_defined_type))
+		put_lines(t, d);
 }
 
 static void put_changes(const struct telling *t, enum change change)

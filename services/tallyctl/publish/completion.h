@@ -17,6 +17,6 @@
 void completion_fill(const struct kind *, json_t *data, const struct definition *base,
                      struct str where, struct findings *);
 /* Do two records of one call say nothing different of the same fields? */
-bool completion_agrees(const json_t *a, const json_t *b);
+bool completion_agrees(const struct kind *, const json_t *a, const json_t *b);
 
 #endif

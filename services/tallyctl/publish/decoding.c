@@ -315,15 +315,16 @@ static struct definition *join(const struct decoding *d, struct definition *defi
 {
 	struct definition *before =
 		find_before(d->document, definition->kind, definition->id, definition->from_ms);
+	const struct field *list = kind_rows(definition->kind);
 	json_t *named, *rows;
 
 	if (!before || before->from_ms != definition->from_ms ||
-	    !completion_agrees(before->named, definition->named))
+	    !completion_agrees(definition->kind, before->named, definition->named))
 		return NULL;
 	named = json_deep_copy(definition->named);
-	rows = json_object_get(named, "rows");
+	rows = list ? json_object_get(named, list->name.ptr) : NULL;
 	if (rows)
-		json_array_extend(rows, json_object_get(before->named, "rows"));
+		json_array_extend(rows, json_object_get(before->named, list->name.ptr));
 	json_object_update_missing(named, (json_t *)(uintptr_t)before->named);
 	files_keep(d->document->files, named);
 	definition->named = named;
@@ -535,8 +536,9 @@ static bool ends_others(const struct decoding *d, const struct kind *kind, const
                         bool withdrawn, const struct written *written)
 {
 	struct str id = text_in(data, kind->id_field);
+	const struct field *rows = kind_rows(kind);
 
-	if (!written->is_row || !json_object_get(data, "rows"))
+	if (!written->is_row || !rows || !json_object_get(data, rows->name.ptr))
 		return false;
 	findings_error(
 		d->findings, written->where,

@@ -64,6 +64,22 @@ const struct field *record_field(const struct record_type *type, struct str name
 	return NULL;
 }
 
+const struct field *kind_rows(const struct kind *kind)
+{
+	bool is_product = kind->defined_type == &product_defined_type;
+	const struct field *rows =
+		record_field(kind->defined_type, is_product ? STR("floors") : STR("rows"));
+
+	return rows && rows->kind == FIELD_LIST ? rows : NULL;
+}
+
+const char *kind_row_value(const struct kind *kind)
+{
+	if (kind->defined_type == &product_defined_type)
+		return "floor";
+	return kind->defined_type == &scorecard_defined_type ? "weight" : NULL;
+}
+
 int64_t record_int(const struct record_type *type, const void *record, const char *name,
                    int64_t fallback)
 {

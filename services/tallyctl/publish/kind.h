@@ -25,6 +25,11 @@ const struct kind *kind_find(struct str word);
 /* By a CloudEvents type; *withdrawn says which of the two it is. */
 const struct kind *kind_of_type(struct str type, bool *withdrawn);
 
+/* The list of which a table has one item a row: rates, years, floors; NULL: the kind has none. */
+const struct field *kind_rows(const struct kind *);
+/* The field of such an item whose empty cell takes the item away; NULL: none does. */
+const char *kind_row_value(const struct kind *);
+
 /* The field's value in a record of the type, or the fallback where it is absent. */
 int64_t record_int(const struct record_type *, const void *record, const char *field,
                    int64_t fallback);

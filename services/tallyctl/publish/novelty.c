@@ -59,18 +59,38 @@ static bool has_hours(const struct definition *d)
 	return calendar->hours.count > 0;
 }
 
+/* An earlier version would judge no order by them, and say nothing. */
+static bool has_bounds(const struct definition *d)
+{
+	const struct product_defined *product = d->record;
+	const struct partner_defined *partner = d->record;
+	const struct company_defined *company = d->record;
+
+	if (d->withdrawn)
+		return false;
+	if (d->kind->defined_type == &product_defined_type)
+		return product->has_reorder_days || product->floors.count;
+	if (d->kind->defined_type == &company_defined_type)
+		return company->customers;
+	return d->kind->defined_type == &partner_defined_type &&
+	       (partner->has_credit_limit_minor || partner->has_credit_days);
+}
+
 /* What other workers than those that pay must know. */
 static struct rc check_others(struct session *session, const struct document *document)
 {
-	bool hours = false, scorecards = false;
+	bool hours = false, scorecards = false, bounds = false;
 
 	for (unsigned i = 0; i < document->count; i++) {
 		const struct definition *d = &document->definitions[i];
 
 		hours |= has_hours(d);
+		bounds |= has_bounds(d);
 		scorecards |= d->kind->defined_type == &scorecard_defined_type;
 	}
 	TRY(hours ? logic_needs(session, "leads", 2, "calendars with hours") : OK);
+	TRY(bounds ? logic_needs(session, "orders", 4, "reorder days, floors, credit and customers")
+	           : OK);
 	return scorecards ? logic_needs(session, "scoreboard", 3, "scorecards") : OK;
 }
 

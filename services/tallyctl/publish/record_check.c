@@ -169,6 +169,30 @@ static void check_draw(const struct catalog *catalog, const struct definition *d
 		findings_error(f, d->where, "/payee_id: unknown person %.*s", STR_ARG(d->id));
 }
 
+/* ---- products --------------------------------------------------------------------- */
+
+/* The first entry that names the order's channel, or none, holds. */
+static void check_product(const struct catalog *catalog, const struct definition *d,
+                          struct findings *f)
+{
+	const struct product_defined *product = d->record;
+
+	(void)catalog;
+	for (uint32_t i = 0; i < product->floors.count; i++)
+		for (uint32_t j = 0; j < i; j++) {
+			struct str above = product->floors.items[j].channel_id;
+
+			if (above.ptr && !str_eq(above, product->floors.items[i].channel_id))
+				continue;
+			findings_error(
+				f, d->where,
+				"/floors/%u: would never hold, since /floors/%u is for %.*s: "
+				"give a channel one floor, and that for all others last",
+				i, j, STR_ARG(above.ptr ? above : STR("all channels")));
+			break;
+		}
+}
+
 /* ---- targets ---------------------------------------------------------------------- */
 
 bool scope_parse(struct str scope, struct str *kind, struct str *id)
@@ -405,7 +429,7 @@ static const struct {
 	{ &contest_defined_type, contest_check },     { &pool_defined_type, pool_check },
 	{ &policy_defined_type, policy_check },       { &person_defined_type, check_person },
 	{ &partner_defined_type, check_partner },     { &draw_defined_type, check_draw },
-	{ &scorecard_defined_type, check_scorecard },
+	{ &scorecard_defined_type, check_scorecard }, { &product_defined_type, check_product },
 };
 
 void record_check(const struct catalog *catalog, const struct definition *d, struct findings *f)

@@ -4,14 +4,14 @@
 #include "common/base/timestamp.h"
 #include "services/tallyctl/currency.h"
 #include "services/tallyctl/tables/decimal.h"
+#include "services/tallyctl/tables/table.h"
 
 #define PPM_OF_PERCENT 4 /* decimals: 1 % is 10^4 ppm */
 
 static const struct field *field_of(const struct record_table *t, struct str column)
 {
 	const struct record_type *type = t->kind->defined_type;
-	const struct field *field = record_field(type, column),
-			   *rows = record_field(type, STR("rows"));
+	const struct field *field = record_field(type, column), *rows = kind_rows(t->kind);
 
 	return field || !rows ? field : record_field(rows->type, column);
 }
@@ -33,8 +33,10 @@ static enum workbook_kind kind_of(const struct record_table *t, unsigned column)
 
 	if (str_eq(t->columns[column], STR("rate")))
 		return WORKBOOK_PERCENT;
-	if (!field)
-		return WORKBOOK_AMOUNT; /* a month */
+	if (!field || field->money) /* no field: a month */
+		return WORKBOOK_AMOUNT;
+	if (table_is_score(t->kind, field)) /* each row has its own unit */
+		return WORKBOOK_TEXT;
 	if (field->kind == FIELD_TIME && are_dates(t, column))
 		return WORKBOOK_DATE;
 	return field->kind == FIELD_INT ? WORKBOOK_INTEGER : WORKBOOK_TEXT;

@@ -3,7 +3,7 @@
 
 #include "common/base/must.h"
 
-#define LISTS_MOST 64
+#define LISTS_MOST 128
 
 struct list {
 	struct str name, words;

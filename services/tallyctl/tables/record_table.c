@@ -3,10 +3,12 @@
 
 #include "common/base/must.h"
 #include "common/base/timestamp.h"
+#include "events.h"
 #include "services/tallyctl/currency.h"
 #include "services/tallyctl/publish/pay_lines.h"
 #include "services/tallyctl/tables/csv_sheet.h"
 #include "services/tallyctl/tables/decimal.h"
+#include "services/tallyctl/tables/score_unit.h"
 #include "services/tallyctl/tables/table.h"
 #include "services/tallyctl/tables/table_value.h"
 
@@ -18,13 +20,6 @@ void record_table_column(struct record_table *t, struct str name)
 {
 	must(t->column_count < RECORD_COLUMNS_MOST);
 	t->columns[t->column_count++] = name;
-}
-
-static const struct field *rows_of(const struct record_table *t)
-{
-	const struct field *rows = record_field(t->kind->defined_type, STR("rows"));
-
-	return rows && rows->kind == FIELD_LIST ? rows : NULL;
 }
 
 static bool is_rate(const struct field *field)
@@ -68,7 +63,7 @@ static bool is_validity(const struct field *field)
 void record_table_init(struct record_table *t)
 {
 	const struct record_type *type = t->kind->defined_type;
-	const struct field *rows = rows_of(t);
+	const struct field *rows = kind_rows(t->kind);
 
 	t->column_count = t->count = t->room = t->without = 0;
 	t->lines = NULL;
@@ -115,6 +110,35 @@ struct str record_table_rate(const struct record_table *t, int64_t ppm)
 	return number_text(t, ppm, places, "%");
 }
 
+/* "east, south" */
+static struct str list_text(const struct record_table *t, const struct str_list *list)
+{
+	struct buf out;
+
+	if (!list->items)
+		return str_of(NULL, 0);
+	buf_init(&out, t->memory);
+	for (uint32_t i = 0; i < list->count; i++)
+		buf_printf(&out, "%s%.*s", i ? ", " : "", STR_ARG(list->items[i]));
+	return buf_str(&out);
+}
+
+static bool reads_back(const struct field *field, const struct str_list *list)
+{
+	for (uint32_t i = 0; field->kind == FIELD_STRINGS && i < list->count; i++)
+		if (!table_value_can_list(list->items[i]))
+			return false;
+	return true;
+}
+
+static struct str score_text(const struct record_table *t, const struct scorecard_defined_row *row,
+                             int64_t value)
+{
+	struct str of = row->of.count ? row->of.items[0] : str_of(NULL, 0);
+
+	return score_unit_text(score_unit_of(row->measure, of, t->currency), value, t->memory);
+}
+
 static struct str value_text(const struct record_table *t, const struct record_type *type,
                              const void *record, const struct field *field)
 {
@@ -127,6 +151,8 @@ static struct str value_text(const struct record_table *t, const struct record_t
 
 	if (field->kind == FIELD_STRING)
 		return record_str(type, record, name);
+	if (field->kind == FIELD_STRINGS)
+		return list_text(t, (const void *)place);
 	if (field->has >= 0)
 		memcpy(&has, (const char *)record + field->has, sizeof(has));
 	if (!has)
@@ -144,6 +170,8 @@ static struct str value_text(const struct record_table *t, const struct record_t
 		return arena_str(t->memory, str_of(when, zone_history_when(t->zones, value, when)));
 	if (is_rate(field))
 		return record_table_rate(t, value);
+	if (table_is_score(t->kind, field))
+		return score_text(t, record, value);
 	return number_text(t, value, field->money ? (int)currency_decimals(t->currency) : 0, "");
 }
 
@@ -157,14 +185,16 @@ static bool put_fields(const struct record_table *t, const struct record_type *t
 		const struct field *field = &type->fields[i];
 		const struct list *list = (const void *)((const char *)record + field->offset);
 
-		if (table_value_fits(field))
+		if (table_value_fits(field)) {
 			record_table_put(t, line, is_rate(field) ? TABLE_RATE : field->name,
 			                 value_text(t, type, record, field));
-		else if (!is_months(field) && field != rows_of(t))
+			whole &= reads_back(field, (const void *)list);
+		} else if (!is_months(field) && field != kind_rows(t->kind)) {
 			whole &= field->kind != FIELD_LIST && field->kind != FIELD_STRINGS &&
 			                         field->kind != FIELD_INTS
 			                 ? field->has < 0
 			                 : list->items == NULL;
+		}
 	}
 	return whole;
 }
@@ -211,7 +241,7 @@ static void add_tiers(struct record_table *t, const struct definition *d, unsign
 void record_table_add(struct record_table *t, const struct definition *d)
 {
 	const struct record_type *type = d->kind->defined_type;
-	const struct field *rows = rows_of(t);
+	const struct field *rows = kind_rows(t->kind);
 	const struct list *list =
 		rows ? (const void *)((const char *)d->record + rows->offset) : NULL;
 	unsigned before = t->count;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "services/tallyctl/tables/office_words.h"
+#include "services/tallyctl/tables/score_unit.h"
 #include "services/tallyctl/tables/side_row.h"
 #include "services/tallyctl/tables/table_header.h"
 #include "services/tallyctl/tables/table_value.h"
@@ -119,6 +120,31 @@ static json_t *read_field(const struct table_state *t, const struct value_readin
 	                    : table_value(value, field, cell);
 }
 
+/* In the unit that follows from the row's measure and its `of`, which is none without a column. */
+static void take_score(const struct table_state *t, const struct row_reading *r,
+                       const struct value_reading *value, const struct table_column *column,
+                       const struct sheet_cell *cell)
+{
+	const json_t *of = json_array_get(json_object_get(r->item, "of"), 0);
+	struct score_unit unit =
+		score_unit_of(str_from_c(json_string_value(json_object_get(r->item, "measure"))),
+	                      str_from_c(json_string_value(of)), t->how->currency);
+
+	if (!of)
+		json_object_set_new(r->item, "of", json_null());
+	json_object_set_new(r->item, column->field->name.ptr,
+	                    unit.form == SCORE_PERCENT ? table_value_rate(value, cell)
+	                    : unit.form == SCORE_AMOUNT
+	                            ? table_value_amount(value, cell, t->how->currency)
+	                            : table_value_scaled(value, cell, unit.places));
+}
+
+static bool is_score(const struct table_state *t, unsigned column)
+{
+	return t->header.columns[column].role == COLUMN_ITEM &&
+	       table_is_score(t->header.kind, t->header.columns[column].field);
+}
+
 static void take_cell(struct table_state *t, const struct row_reading *r, unsigned i)
 {
 	static const struct field last_day = { .name = STR_INIT(TABLE_LAST_DAY),
@@ -138,6 +164,10 @@ static void take_cell(struct table_state *t, const struct row_reading *r, unsign
 
 	if (column->role == COLUMN_NONE || !table_value_is_sound(&value, cell))
 		return;
+	if (is_score(t, i)) {
+		take_score(t, r, &value, column, cell);
+		return;
+	}
 	switch (column->role) {
 	case COLUMN_NONE: return;
 	case COLUMN_KIND: take_kind(t, r->head, cell); return;
@@ -160,19 +190,9 @@ static void take_cell(struct table_state *t, const struct row_reading *r, unsign
 	}
 }
 
-/* Thousands with a comma that are not in quotes become two cells. */
-static bool has_room(const struct table_state *t, const struct sheet_row *row)
+static bool is_filled(const struct sheet_cell *cell)
 {
-	unsigned count = row->count;
-
-	while (count > t->header.count && !row->cells[count - 1].text.len)
-		count--;
-	if (t->sheet->of_workbook || count <= t->header.count)
-		return true;
-	findings_error(t->how->findings, sheet_row_place(t->sheet, t->how->file, row),
-	               "%u cells below %u headings: put a value with a separator in it in quotes",
-	               count, t->header.count);
-	return false;
+	return cell->text.len || cell->state == CELL_ACROSS;
 }
 
 static void take_cells(struct table_state *t, struct row_reading *r)
@@ -181,10 +201,13 @@ static void take_cells(struct table_state *t, struct row_reading *r)
 		const struct sheet_cell *cell = &r->row->cells[i];
 		size_t before = json_object_size(r->head);
 
-		if (cell->text.len || cell->state == CELL_ACROSS)
+		if (is_filled(cell) && !is_score(t, i))
 			take_cell(t, r, i);
 		r->own += json_object_size(r->head) > before && cell->state == CELL_OWN;
 	}
+	for (unsigned i = 0; i < t->header.count && i < r->row->count; i++)
+		if (is_filled(&r->row->cells[i]) && is_score(t, i))
+			take_cell(t, r, i);
 }
 
 /* ---- rows ----------------------------------------------------------------------------- */
@@ -204,8 +227,25 @@ static void go_on(struct table_state *t, const struct row_reading *r)
 	json_object_update(t->above, r->head);
 }
 
+/* Of a row that says which item it is: an empty channel does, too, and means all. */
+static void tell_empty_item(const struct table_state *t, const struct row_reading *r)
+{
+	if (!json_object_size(r->item) && !table_header_has_floors(&t->header))
+		return;
+	for (unsigned i = 0; i < t->header.count; i++) {
+		const struct field *field = t->header.columns[i].field;
+
+		if (t->header.columns[i].role == COLUMN_ITEM &&
+		    !str_eq(field->name, STR("channel_id")) &&
+		    !json_object_get(r->item, field->name.ptr))
+			json_object_set_new(r->item, field->name.ptr, json_null());
+	}
+}
+
 static void tell_empty(const struct table_state *t, const struct row_reading *r)
 {
+	if (kind_row_value(t->header.kind))
+		tell_empty_item(t, r);
 	for (unsigned i = 0; i < t->header.count; i++) {
 		const struct table_column *column = &t->header.columns[i];
 
@@ -227,12 +267,12 @@ static void take_item(struct table_state *t, const struct row_reading *r, struct
 
 	if (!record) {
 		record = json_copy(r->head);
-		json_object_set_new(record, "rows", json_array());
+		json_object_set_new(record, t->header.items->name.ptr, json_array());
 		json_object_set_new(t->records, text ? text : "", record);
 		t->how->record(t->how->self, json_incref(record), where);
 	}
 	free(text);
-	json_array_append(json_object_get(record, "rows"), r->item);
+	json_array_append(json_object_get(record, t->header.items->name.ptr), r->item);
 }
 
 static void finish_row(struct table_state *t, const struct row_reading *r)
@@ -263,7 +303,7 @@ static void take_row(struct table_state *t, const struct sheet_row *row)
 		                 "%s; left out", side);
 		return;
 	}
-	if (!has_room(t, row))
+	if (!table_header_has_room(&t->header, t->sheet, row, t->how))
 		return;
 	r.head = json_object();
 	r.item = json_object();
@@ -282,26 +322,6 @@ static void end_table(struct table_state *t)
 		findings_warning(t->how->findings, t->header_place,
 		                 "dates below have a time; whole days count");
 	t->had_time = false;
-}
-
-/* What stands above the header is a title, but for one that makes 12 of 120,000. */
-static void check_titles(const struct table_state *t, unsigned from, unsigned header)
-{
-	for (; has_months(t) && from < header; from++) {
-		const struct sheet_row *row = &t->sheet->rows[from];
-
-		for (unsigned i = 0; i < row->count; i++) {
-			char room[SHEET_NAME_BYTES];
-			struct str text = row->cells[i].text;
-
-			if (office_word_is_scale(sheet_plain_name(text, room)))
-				findings_error(
-					t->how->findings,
-					sheet_cell_place(t->sheet, t->how->file, row, i),
-					"\"%.*s\": write all amounts out, and take this away",
-					STR_ARG(text));
-		}
-	}
 }
 
 /* The next header below, or the end of the sheet. */
@@ -333,7 +353,7 @@ void table_read(const struct sheet *sheet, const struct table_reading *how)
 			continue; /* of two in a row the first has headings over several columns */
 		t->header_place = sheet_row_place(sheet, how->file, &sheet->rows[header]);
 		table_header_check(&t->header, sheet, header, end, how);
-		check_titles(t, title, header);
+		table_header_check_titles(&t->header, sheet, title, header, how);
 		json_object_clear(t->above);
 		for (unsigned i = header + 1; i < end; i++)
 			take_row(t, &sheet->rows[i]);

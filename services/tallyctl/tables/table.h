@@ -4,7 +4,7 @@
  * programs keep them.
  *
  * A row is a header if it names the id of a kind ("payee_id"); what stands above the first is a
- * title. Rows of one plan or target are gathered into one record. Only what can be read in one way
+ * title. Rows of one plan, target, scorecard or product are gathered into one record. Only what can be read in one way
  * is taken; everything else is a finding with its place. The record that comes out is the one that
  * a JSON file would hold, and is checked as that.
  */
@@ -14,6 +14,7 @@
 #include <jansson.h>
 
 #include "services/tallyctl/findings.h"
+#include "services/tallyctl/publish/kind.h"
 #include "services/tallyctl/tables/sheet.h"
 #include "services/tallyctl/tables/written_date.h"
 
@@ -43,5 +44,9 @@ void table_read(const struct sheet *, const struct table_reading *);
 #define TABLE_LAST_DAY "last_day"
 /* Are targets of this measure amounts of money? */
 bool table_is_money(struct str measure);
+/* Is that the code of the currency, or a sign or word for it? */
+bool table_is_currency(struct str sign, struct str currency);
+/* Is it a value of a scorecard's row, whose unit follows from the row (score_unit.h)? */
+bool table_is_score(const struct kind *, const struct field *);
 
 #endif

@@ -129,8 +129,7 @@ static bool has_table(const struct sheet *sheet)
 	return !sheet->of_workbook || table_columns(sheet) > 0;
 }
 
-/* They are no less there than the others; who filtered them out may think so. */
-static void tell_hidden(const struct sheet *sheet, const struct table_reading *how)
+void table_file_tell_hidden(const struct sheet *sheet, const struct table_reading *how)
 {
 	if (sheet->hidden_count)
 		findings_warning(how->findings, str_from_c(how->file),
@@ -152,7 +151,7 @@ void table_file_read(struct str bytes, const char *encoding, const struct table_
 	for (unsigned i = 0; i < count; i++)
 		if (has_table(&sheets[i])) {
 			table_read(&sheets[i], how);
-			tell_hidden(&sheets[i], how);
+			table_file_tell_hidden(&sheets[i], how);
 			read++;
 		}
 	if (!read)

@@ -17,6 +17,8 @@ typedef unsigned sheet_columns_fn(const struct sheet *);
  * RC_DATA with words that do not name the file. encoding: as below. */
 struct rc table_file_sheets(struct str bytes, const char *encoding, sheet_columns_fn *,
                             struct arena *, struct sheet **out, unsigned *count);
+/* Hidden rows are no less there than the others; who filtered them out may think so. */
+void table_file_tell_hidden(const struct sheet *, const struct table_reading *);
 /* encoding: of a text that is not UTF-8, by the names of iconv; NULL: not said. Faults are
  * findings. The arena holds the places that records are told with. */
 void table_file_read(struct str bytes, const char *encoding, const struct table_reading *,

@@ -10,16 +10,8 @@
 
 /* ---- what a heading names ------------------------------------------------------------- */
 
-static const struct field *items_of(const struct kind *kind)
-{
-	const struct field *rows = record_field(kind->defined_type, STR("rows"));
-
-	return rows && rows->kind == FIELD_LIST ? rows : NULL;
-}
-
-/* Is that a word for the field? 0: no; of two columns that have one the lower number is meant. An
- * asterisk marks what must be filled in. */
-static unsigned rank_of(struct str word, struct str field)
+/* An asterisk marks what must be filled in. */
+unsigned table_header_rank(struct str word, struct str field)
 {
 	unsigned place;
 
@@ -37,7 +29,7 @@ static bool try_field(const struct record_type *type, struct str word, enum colu
 {
 	for (unsigned i = 0; i < type->field_count; i++) {
 		const struct field *field = &type->fields[i];
-		unsigned rank = table_value_fits(field) ? rank_of(word, field->name) : 0;
+		unsigned rank = table_value_fits(field) ? table_header_rank(word, field->name) : 0;
 
 		if (!rank)
 			continue;
@@ -52,7 +44,7 @@ static bool try_field(const struct record_type *type, struct str word, enum colu
 static bool try_name(struct str word, struct str name, enum column_role role,
                      struct table_column *out)
 {
-	out->rank = rank_of(word, name);
+	out->rank = table_header_rank(word, name);
 	out->role = out->rank ? role : COLUMN_NONE;
 	return out->rank > 0;
 }
@@ -73,7 +65,7 @@ static bool try_kind(const struct kind *kind, struct str word, struct table_colu
 
 static struct table_column column_of(const struct kind *kind, struct str text)
 {
-	const struct field *items = items_of(kind);
+	const struct field *items = kind_rows(kind);
 	struct table_column out = { .role = COLUMN_NONE };
 	char room[SHEET_NAME_BYTES];
 	struct str word = sheet_plain_name(text, room);
@@ -117,7 +109,7 @@ static unsigned id_rank(const struct sheet_row *row, const struct kind *kind)
 		unsigned rank = 0;
 
 		if (can_be_heading(&row->cells[i]))
-			rank = rank_of(sheet_plain_name(row->cells[i].text, room), id);
+			rank = table_header_rank(sheet_plain_name(row->cells[i].text, room), id);
 		if (rank && (!best || rank < best))
 			best = rank;
 	}
@@ -169,6 +161,20 @@ unsigned table_header_column(const struct table_header *h, const char *field)
 	while (i < h->count && !(h->columns[i].field && str_eq_c(h->columns[i].field->name, field)))
 		i++;
 	return i;
+}
+
+bool table_header_has_floors(const struct table_header *h)
+{
+	return table_header_column(h, "floor") < h->count;
+}
+
+static bool has_amounts(const struct table_header *h)
+{
+	for (unsigned i = 0; i < h->count; i++)
+		if (h->columns[i].role == COLUMN_MONTH ||
+		    (h->columns[i].field && h->columns[i].field->money))
+			return true;
+	return false;
 }
 
 /* ---- columns that are not ours -------------------------------------------------------- */
@@ -228,8 +234,9 @@ static void tell_unknown(const struct region *r, const struct table_header *h, u
 	const char *heading = h->columns[column].heading;
 	char room[SHEET_NAME_BYTES];
 	struct str word = sheet_plain_name(r->header->cells[column].text, room), near;
-	bool has_money = h->items && (record_field(h->items->type, STR("rate_ppm")) ||
-	                              record_field(h->items->type, STR("months")));
+	bool has_money =
+		has_amounts(h) || (h->items && (record_field(h->items->type, STR("rate_ppm")) ||
+	                                        record_field(h->items->type, STR("months"))));
 	size_t distance;
 
 	near = near_name(h, word, &distance);
@@ -345,13 +352,22 @@ static enum date_order dates_of(const struct region *r, const struct table_heade
 	                                                        : DATES_MONTH_FIRST;
 }
 
+/* Without floors a product is one row, and a channel beside it says nothing. */
+static void drop_items(struct table_header *h)
+{
+	h->items = NULL;
+	for (unsigned i = 0; i < h->count; i++)
+		if (h->columns[i].role == COLUMN_ITEM)
+			h->columns[i] = (struct table_column){ .heading = h->columns[i].heading };
+}
+
 void table_header_read(struct table_header *h, const struct sheet *sheet, unsigned place)
 {
 	const struct sheet_row *row = &sheet->rows[place];
 	unsigned known;
 
 	h->kind = table_header_kind(row, &known);
-	h->items = items_of(h->kind);
+	h->items = kind_rows(h->kind);
 	h->count = row->count;
 	h->columns = arena_zalloc(sheet->memory, row->count * sizeof(*h->columns));
 	for (unsigned i = 0; i < row->count; i++) {
@@ -359,6 +375,8 @@ void table_header_read(struct table_header *h, const struct sheet *sheet, unsign
 		h->columns[i].heading =
 			arena_printf(sheet->memory, "%.*s", STR_ARG(row->cells[i].text)).ptr;
 	}
+	if (strcmp(h->kind->word, "product") == 0 && !table_header_has_floors(h))
+		drop_items(h);
 }
 
 void table_header_check(struct table_header *h, const struct sheet *sheet, unsigned place,
@@ -367,11 +385,53 @@ void table_header_check(struct table_header *h, const struct sheet *sheet, unsig
 	const struct sheet_row *row = &sheet->rows[place];
 	struct region r = { sheet, row, place + 1, end, how };
 
-	for (unsigned i = 0; i < row->count; i++) {
+	for (unsigned i = 0; i < row->count; i++)
 		if (row->cells[i].text.len && h->columns[i].role == COLUMN_NONE)
 			tell_unknown(&r, h, i);
+	table_header_settle(h, sheet, place, end, how);
+}
+
+void table_header_settle(struct table_header *h, const struct sheet *sheet, unsigned place,
+                         unsigned end, const struct table_reading *how)
+{
+	struct region r = { sheet, &sheet->rows[place], place + 1, end, how };
+
+	for (unsigned i = 0; i < h->count; i++)
 		settle_doubles(&r, h, i);
-	}
 	h->sign = sign_of(&r, h);
 	h->dates = dates_of(&r, h);
+}
+
+void table_header_check_titles(const struct table_header *h, const struct sheet *sheet,
+                               unsigned from, unsigned place, const struct table_reading *how)
+{
+	for (; has_amounts(h) && from < place; from++) {
+		const struct sheet_row *row = &sheet->rows[from];
+
+		for (unsigned i = 0; i < row->count; i++) {
+			char room[SHEET_NAME_BYTES];
+			struct str text = row->cells[i].text;
+
+			if (office_word_is_scale(sheet_plain_name(text, room)))
+				findings_error(
+					how->findings, sheet_cell_place(sheet, how->file, row, i),
+					"\"%.*s\": write all amounts out, and take this away",
+					STR_ARG(text));
+		}
+	}
+}
+
+bool table_header_has_room(const struct table_header *h, const struct sheet *sheet,
+                           const struct sheet_row *row, const struct table_reading *how)
+{
+	unsigned count = row->count;
+
+	while (count > h->count && !row->cells[count - 1].text.len)
+		count--;
+	if (sheet->of_workbook || count <= h->count)
+		return true;
+	findings_error(how->findings, sheet_row_place(sheet, how->file, row),
+	               "%u cells below %u headings: put a value with a separator in it in quotes",
+	               count, h->count);
+	return false;
 }

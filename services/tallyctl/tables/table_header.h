@@ -3,7 +3,7 @@
  * The header row of a table: which kind of records it has, and what its columns are.
  *
  * A column is a field of the kind's record, or of its list `rows` (rates of a plan, measures of a
- * target). Found by names in the generated field tables, so that a new field needs no code here.
+ * target) or `floors`. Found by names in the generated field tables, so that a new field needs no code here.
  */
 #ifndef TALLY_TALLYCTL_TABLE_HEADER_H
 #define TALLY_TALLYCTL_TABLE_HEADER_H
@@ -51,6 +51,20 @@ void table_header_read(struct table_header *, const struct sheet *, unsigned pla
  * findings. */
 void table_header_check(struct table_header *, const struct sheet *, unsigned place, unsigned end,
                         const struct table_reading *);
+/* The part of it that a header of other columns needs, too: which of two columns is meant, and how
+ * numbers and dates are written. */
+void table_header_settle(struct table_header *, const struct sheet *, unsigned place, unsigned end,
+                         const struct table_reading *);
+/* The rows above it, from the first place on, are titles; one that makes 12 of 120,000 is a
+ * finding. */
+void table_header_check_titles(const struct table_header *, const struct sheet *, unsigned from,
+                               unsigned place, const struct table_reading *);
+/* False, and a finding: the row has more cells, as of thousands with a comma and no quotes. */
+bool table_header_has_room(const struct table_header *, const struct sheet *,
+                           const struct sheet_row *, const struct table_reading *);
+/* Is that a heading for the list of office_words.txt? 0: no; the lower, the surer. */
+unsigned table_header_rank(struct str word, struct str list);
+bool table_header_has_floors(const struct table_header *);
 /* Is the word in a column `kind` that of the records' scope, and not their own? */
 bool table_header_has_scope(const struct kind *, struct str word);
 /* The column of the field; the count of columns: there is none. */

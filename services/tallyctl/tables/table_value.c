@@ -33,7 +33,9 @@ bool table_value_fits(const struct field *field)
 {
 	return field->kind == FIELD_INT || field->kind == FIELD_BOOL ||
 	       field->kind == FIELD_STRING || field->kind == FIELD_TIME ||
-	       field->kind == FIELD_DATE;
+	       field->kind == FIELD_DATE ||
+	       (field->kind == FIELD_STRINGS &&
+	        (str_eq(field->name, STR("region_ids")) || str_eq(field->name, STR("of"))));
 }
 
 /* "#N/A", "#REF!", "#NAME?", in every language. */
@@ -139,7 +141,79 @@ json_t *table_value_bool(const struct value_reading *v, const struct sheet_cell 
 	return wrong(v, cell, "write yes or no");
 }
 
+/* ---- lists ---------------------------------------------------------------------------- */
+
+/* Of the sign between two items, if the text begins with one; also those of Chinese. */
+static size_t separator_len(struct str text)
+{
+	static const struct str signs[] = { STR_INIT(","),
+		                            STR_INIT(";"),
+		                            STR_INIT("\n"),
+		                            STR_INIT("\xe3\x80\x81"),
+		                            STR_INIT("\xef\xbc\x8c"),
+		                            STR_INIT("\xef\xbc\x9b") };
+
+	for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++)
+		if (str_starts(text, signs[i]))
+			return signs[i].len;
+	return 0;
+}
+
+/* Without spaces around it. */
+static struct str take_listed(struct str *rest)
+{
+	struct str item = str_of(rest->ptr, 0);
+
+	while (item.len < rest->len && !separator_len(str_from(*rest, item.len)))
+		item.len++;
+	*rest = str_from(*rest, item.len);
+	*rest = str_from(*rest, separator_len(*rest));
+	while (item.len && item.ptr[0] == ' ')
+		item = str_from(item, 1);
+	while (item.len && strchr(" \r", item.ptr[item.len - 1]))
+		item.len--;
+	return item;
+}
+
+bool table_value_can_list(struct str item)
+{
+	struct str rest = item;
+
+	return str_eq(take_listed(&rest), item);
+}
+
+static json_t *read_list(const struct value_reading *v, const struct sheet_cell *cell)
+{
+	struct str rest = cell->shown ? *cell->shown : without_guard(cell->text);
+	json_t *list = json_array();
+
+	while (rest.len) {
+		struct str item = take_listed(&rest);
+
+		if (item.len)
+			json_array_append_new(list, text_of(v, cell, item));
+	}
+	return list;
+}
+
 /* ---- numbers -------------------------------------------------------------------------- */
+
+/* In signs of half width. Programs for accounts write a minus behind the number, or brackets
+ * around it. */
+static struct str number_text(const struct sheet_cell *cell, char room[NUMBER_BYTES])
+{
+	struct str text = sheet_narrow(cell->text, room, NUMBER_BYTES);
+
+	if (text.len > 2 && room[0] == '(' && room[text.len - 1] == ')') {
+		room[0] = '-';
+		text.len--;
+	} else if (text.len > 1 && room[text.len - 1] == '-' && room[text.len - 2] >= '0' &&
+	           room[text.len - 2] <= '9') {
+		memmove(room + 1, room, text.len - 1);
+		room[0] = '-';
+	}
+	return text;
+}
 
 /* False: a finding says why. */
 static bool read_number(const struct value_reading *v, const struct sheet_cell *cell,
@@ -160,17 +234,24 @@ static bool read_number(const struct value_reading *v, const struct sheet_cell *
 	return fault == DECIMAL_FINE;
 }
 
-json_t *table_value_count(const struct value_reading *v, const struct sheet_cell *cell)
+json_t *table_value_scaled(const struct value_reading *v, const struct sheet_cell *cell, int places)
 {
 	char room[NUMBER_BYTES];
 	struct decimal number;
 	int64_t value;
 
-	if (!read_number(v, cell, sheet_narrow(cell->text, room, sizeof(room)), &number))
+	if (!read_number(v, cell, number_text(cell, room), &number))
 		return NULL;
-	if (number.percent || !decimal_to_i64(number, 0, &value))
-		return wrong(v, cell, "not an integer");
+	if (number.percent || !decimal_to_i64(number, places, &value))
+		return wrong(v, cell,
+		             places ? "write a number such as 7.5, without percent sign"
+		                    : "not an integer");
 	return json_integer(value);
+}
+
+json_t *table_value_count(const struct value_reading *v, const struct sheet_cell *cell)
+{
+	return table_value_scaled(v, cell, 0);
 }
 
 json_t *table_value_rate(const struct value_reading *v, const struct sheet_cell *cell)
@@ -221,7 +302,7 @@ static int take_factor(struct str *sign)
 	return 0;
 }
 
-static bool is_of_currency(struct str sign, struct str currency)
+bool table_is_currency(struct str sign, struct str currency)
 {
 	char room[SHEET_NAME_BYTES], code[SHEET_NAME_BYTES], list[SHEET_NAME_BYTES];
 	struct str word = sheet_plain_name(sign, room);
@@ -239,7 +320,7 @@ json_t *table_value_amount(const struct value_reading *v, const struct sheet_cel
                            struct str currency)
 {
 	char room[NUMBER_BYTES];
-	struct str text = sheet_narrow(cell->text, room, sizeof(room)), sign;
+	struct str text = number_text(cell, room), sign;
 	struct decimal number;
 	int64_t minor;
 	int factor;
@@ -255,7 +336,7 @@ json_t *table_value_amount(const struct value_reading *v, const struct sheet_cel
 
 		sign = take_money(&shown);
 	}
-	if (!is_of_currency(sign, currency))
+	if (!table_is_currency(sign, currency))
 		return wrong(v, cell, "not an amount of the company's currency");
 	if (!read_number(v, cell, text, &number))
 		return NULL;
@@ -274,6 +355,12 @@ bool table_is_money(struct str measure)
 		if (str_eq_c(measure, words[i]))
 			return true;
 	return str_ends(measure, STR("_amount"));
+}
+
+bool table_is_score(const struct kind *kind, const struct field *field)
+{
+	return strcmp(kind->word, "scorecard") == 0 &&
+	       (str_eq(field->name, STR("from")) || str_eq(field->name, STR("to")));
 }
 
 /* ---- dates ---------------------------------------------------------------------------- */
@@ -329,11 +416,11 @@ json_t *table_value(const struct value_reading *v, const struct field *field,
 	case FIELD_BOOL: return table_value_bool(v, cell);
 	case FIELD_TIME:
 	case FIELD_DATE: return read_date(v, field, cell);
+	case FIELD_STRINGS: return read_list(v, cell);
 	case FIELD_STRING:
 	case FIELD_OBJECT:
 	case FIELD_APART:
 	case FIELD_LIST:
-	case FIELD_STRINGS:
 	case FIELD_INTS:
 	case FIELD_VALUE: break;
 	}

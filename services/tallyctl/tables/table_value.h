@@ -28,8 +28,10 @@ struct value_reading {
 /* False, and a finding: the cell has a formula that failed or was never calculated, or it is merged
  * with another that has its content. */
 bool table_value_is_sound(const struct value_reading *, const struct sheet_cell *);
-/* Can a cell hold such a field? Lists and objects do not fit. */
+/* Can a cell hold such a field? Objects do not fit, and of lists only a few names. */
 bool table_value_fits(const struct field *);
+/* Would a cell with such a list give this item back? */
+bool table_value_can_list(struct str item);
 json_t *table_value(const struct value_reading *, const struct field *, const struct sheet_cell *);
 json_t *table_value_text(const struct value_reading *, const struct sheet_cell *);
 /* As the cell shows it; but if only the digits of its number, or the same in signs of half width,
@@ -38,6 +40,8 @@ json_t *table_value_text(const struct value_reading *, const struct sheet_cell *
 json_t *table_value_id(const struct value_reading *, struct str field, const struct sheet_cell *);
 json_t *table_value_bool(const struct value_reading *, const struct sheet_cell *);
 json_t *table_value_count(const struct value_reading *, const struct sheet_cell *);
+/* "7.5" -> 7500000, with six places. */
+json_t *table_value_scaled(const struct value_reading *, const struct sheet_cell *, int places);
 /* "2.5%" -> 25000 */
 json_t *table_value_rate(const struct value_reading *, const struct sheet_cell *);
 /* "1,250.50" -> 125050, by the currency's decimals. */

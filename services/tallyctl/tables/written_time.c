@@ -3,6 +3,9 @@
 
 #include "common/base/timestamp.h"
 
+#define DATE_BYTES 10
+#define INSTANT_BYTES 40
+
 static bool is_digit(char c)
 {
 	return c >= '0' && c <= '9';
@@ -81,4 +84,25 @@ enum date_fault written_time_parse(struct str text, enum date_order order, struc
 	if (len == clock || !take_clock(str_from(text, clock), &out->of_day_ms))
 		return DATE_NONE;
 	return written_date_parse(str_of(text.ptr, len), order, &out->day);
+}
+
+enum date_fault written_instant_parse(struct str text, enum date_order order,
+                                      const struct zone *zone, int64_t *at_ms)
+{
+	struct written_time time = { 0 };
+	struct str instant = text;
+	char room[INSTANT_BYTES];
+	enum date_fault fault;
+
+	if (text.len > DATE_BYTES && text.len < sizeof(room) && text.ptr[DATE_BYTES] == ' ') {
+		memcpy(room, text.ptr, text.len);
+		room[DATE_BYTES] = 'T';
+		instant.ptr = room;
+	}
+	if (timestamp_parse(instant, at_ms))
+		return DATE_FINE;
+	fault = written_time_parse(text, order, &time);
+	if (fault == DATE_FINE)
+		*at_ms = zone_instant(zone, time.day, time.of_day_ms);
+	return fault;
 }

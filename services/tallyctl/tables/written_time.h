@@ -6,6 +6,7 @@
 #ifndef TALLY_TALLYCTL_WRITTEN_TIME_H
 #define TALLY_TALLYCTL_WRITTEN_TIME_H
 
+#include "common/domain/calendar.h"
 #include "services/tallyctl/tables/written_date.h"
 
 struct written_time {
@@ -15,5 +16,10 @@ struct written_time {
 
 /* 2026-01-31 9:30, 2026/1/31 21:05:07, 31.1.2026 21:05, 1/31/2026 9:05:07 PM */
 enum date_fault written_time_parse(struct str text, enum date_order, struct written_time *out);
+
+/* The same by the zone's clock, or an instant with its UTC offset, as RFC 3339 or with a space
+ * before the hours. */
+enum date_fault written_instant_parse(struct str text, enum date_order, const struct zone *,
+                                      int64_t *at_ms);
 
 #endif
