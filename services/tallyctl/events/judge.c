@@ -33,6 +33,7 @@ static bool is_taken(const struct message *m, const struct input *in, struct env
 	if (!envelope_data(envelope, in->data, arena, &out->fault))
 		return false;
 	out->key = envelope->event.key = key_of(m, in, envelope->event.data);
+	out->event = envelope->event;
 	if (!out->worker->check)
 		return true;
 	verdict = out->worker->check(&envelope->event);

@@ -19,6 +19,7 @@ struct judgement {
 	struct str type;             /* absent: it has none */
 	struct str key;              /* what it was written under, else the id that it names */
 	int64_t identity;            /* digest of (source, id) */
+	struct event event;          /* of one that is fine */
 	struct fault fault;          /* REASON_NONE: it is fine */
 	const char *words;           /* what is wrong, with the value if it is known */
 	/* Where a text stops being JSON: */

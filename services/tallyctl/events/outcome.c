@@ -9,15 +9,18 @@
 #include "events.h"
 #include "services/tallyctl/dlq/dead_letter.h"
 #include "services/tallyctl/explain/explain.h"
+#include "services/tallyctl/letter.h"
 #include "services/tallyctl/progress.h"
+#include "services/tallyctl/publish/kind.h"
 #include "services/tallyctl/visible.h"
 
 #define APPLIED_SHOWN 20
+#define IGNORED_SHOWN 20
 #define DATE_BYTES 10
 
-void outcomes_init(struct outcomes *o, struct session *session)
+void outcomes_init(struct outcomes *o, struct session *session, struct reference_store *store)
 {
-	*o = (struct outcomes){ .session = session };
+	*o = (struct outcomes){ .session = session, .store = store };
 	o->last = &o->first;
 	arena_init(&o->memory, 65536);
 	table_init(&o->by_value);
@@ -55,6 +58,17 @@ static bool is_same(const void *item, const void *key)
 	return true;
 }
 
+static void note_balance(struct sent_event *sent, const struct judgement *judgement,
+                         struct arena *arena)
+{
+	const struct input *input = input_find(judgement->worker->inputs, judgement->type);
+	struct str location_id = record_str(input->data, judgement->event.data, "location_id");
+
+	sent->location_id = location_id.ptr ? arena_str(arena, location_id) : MAIN_LOCATION;
+	sent->amount = record_int(input->data, judgement->event.data, "amount", 0);
+	sent->time_ms = judgement->event.time_ms;
+}
+
 void outcomes_add(struct outcomes *o, const char *file, const struct event_text *event,
                   const struct judgement *judgement)
 {
@@ -65,6 +79,8 @@ void outcomes_add(struct outcomes *o, const char *file, const struct event_text 
 	sent->line = event->line;
 	sent->worker = judgement->worker;
 	sent->identity = judgement->identity;
+	if (str_starts(judgement->type, STR("balance.")))
+		note_balance(sent, judgement, &o->memory);
 	sent->type = arena_str(&o->memory, judgement->type);
 	sent->key = arena_str(&o->memory, judgement->key);
 	sent->same = table_find(&o->by_value, hash, is_same, NULL);
@@ -169,7 +185,61 @@ static struct rc look_at_entity(struct outcomes *o, struct sent_event *sent, str
 	return OK;
 }
 
-static struct rc find_waiting(struct outcomes *o)
+/* ---- what is ignored ------------------------------------------------------------------ */
+
+/* Is the amount that of this count with the changes after it, as far as they are all known? */
+static bool can_hold(const struct sent_event *count, const struct balance *balance)
+{
+	const struct int_list *changes = &balance->internal.changes;
+	int64_t sum = count->amount;
+
+	for (uint32_t i = 1; i < changes->count; i += 2)
+		sum += changes->items[i];
+	return balance->internal.has_forgotten_ms || sum == balance->amount;
+}
+
+/* Absent: it is in the amount. */
+static struct str why_outdated(const struct sent_event *sent, const struct balance *balance)
+{
+	if (!balance->has_counted_ms || balance->counted_ms < sent->time_ms)
+		return str_of(NULL, 0);
+	if (!str_eq_c(sent->type, balance_counted_type.name))
+		return STR("a later count has it already");
+	if (balance->counted_ms > sent->time_ms)
+		return STR("a later count holds");
+	return can_hold(sent, balance) ? str_of(NULL, 0)
+	                               : STR("another count of the same time has replaced it");
+}
+
+/* A count or movement that changes nothing (docs/contract/balances.md "Stock and accounts"). */
+static struct rc look_at_balance(struct outcomes *o, struct sent_event *sent, struct arena *arena)
+{
+	struct reference ref = { o->store, reference_store_newest_end(o->store), 1 };
+	enum balance_kind kind = BALANCE_STOCK;
+	struct redis_value value;
+	struct balance balance;
+	struct str id = sent->key;
+	struct buf key;
+
+	(void)balance_id_parse(sent->key, &kind, &id);
+	buf_init(&key, arena);
+	buf_printf(&key, "balance:%.*s:", STR_ARG(sent->key));
+	buf_put_key_part(&key, sent->location_id);
+	TRY(redis_admin_value(o->session->redis, buf_str(&key), arena, &value));
+	if (reference_bound(&ref, kind, id, letter_now_ms()) == NO_BOUND)
+		sent->words = kind == BALANCE_STOCK ? STR("no reorder_days are published for it")
+		                                    : STR("no credit_limit is published for it");
+	else if (value.count == 1 &&
+	         record_from_text(&balance_type, value.items[0], arena, &balance))
+		sent->words = why_outdated(sent, &balance);
+	if (sent->words.ptr)
+		sent->state = EVENT_IGNORED;
+	return OK;
+}
+
+/* ---- all ------------------------------------------------------------------------------ */
+
+static struct rc look_at_each(struct outcomes *o)
 {
 	struct arena arena;
 	struct rc rc = OK;
@@ -178,7 +248,8 @@ static struct rc find_waiting(struct outcomes *o)
 	for (struct sent_event *sent = o->first; sent && rc_ok(rc); sent = sent->next) {
 		arena_clear(&arena);
 		if (sent->same == sent && sent->state != EVENT_REFUSED)
-			rc = look_at_entity(o, sent, &arena);
+			rc = sent->location_id.ptr ? look_at_balance(o, sent, &arena)
+			                           : look_at_entity(o, sent, &arena);
 	}
 	arena_release(&arena);
 	return rc;
@@ -191,12 +262,15 @@ struct rc outcomes_wait(struct outcomes *o, int64_t timeout_ms)
 	for (unsigned i = 0; i < o->topic_count; i++) {
 		TRY(progress_reach(o->session, &o->topics[i].fleet, 1, until_ms));
 		TRY(find_refusals(o, &o->topics[i]));
+		if (strcmp(o->topics[i].fleet.worker->name, "balances") == 0)
+			TRY(reference_read(o->session, o->store));
 	}
-	TRY(find_waiting(o));
+	TRY(look_at_each(o));
 	for (const struct sent_event *sent = o->first; sent; sent = sent->next) {
 		o->applied += sent->same->state == EVENT_APPLIED;
 		o->waiting += sent->same->state == EVENT_WAITS;
 		o->refused += sent->same->state == EVENT_REFUSED;
+		o->ignored += sent->same->state == EVENT_IGNORED;
 	}
 	return OK;
 }
@@ -209,7 +283,13 @@ static void put_line(const struct sent_event *sent, struct buf *out)
 
 	buf_printf(out, "%s:%u: ", sent->file, sent->line);
 	visible_put(out, sent->key, VISIBLE_LINE);
+	if (sent->location_id.ptr && !str_eq(sent->location_id, MAIN_LOCATION)) {
+		buf_put_lit(out, " at ");
+		visible_put(out, sent->location_id, VISIBLE_LINE);
+	}
 	buf_printf(out, ": %.*s ", STR_ARG(sent->type));
+	if (same->state == EVENT_IGNORED)
+		buf_put_lit(out, "ignored: ");
 	if (same->state == EVENT_APPLIED)
 		buf_put_lit(out, "applied");
 	if (same->state == EVENT_REFUSED) {
@@ -224,10 +304,19 @@ static void put_line(const struct sent_event *sent, struct buf *out)
 
 void outcomes_text(const struct outcomes *o, struct buf *out)
 {
-	for (const struct sent_event *sent = o->first; sent; sent = sent->next)
+	unsigned ignored = 0;
+
+	for (const struct sent_event *sent = o->first; sent; sent = sent->next) {
+		if (sent->same->state == EVENT_IGNORED && ignored++ >= IGNORED_SHOWN)
+			continue;
 		if (o->applied <= APPLIED_SHOWN || sent->same->state != EVENT_APPLIED)
 			put_line(sent, out);
-	buf_printf(out, "%u applied, %u waiting, %u refused\n", o->applied, o->waiting, o->refused);
+	}
+	buf_printf(out, "%u applied, %u waiting, %u refused", o->applied, o->waiting, o->refused);
+	if (ignored)
+		buf_printf(out, ", %u ignored%s", ignored,
+		           ignored > IGNORED_SHOWN ? " (--json lists all)" : "");
+	buf_put_char(out, '\n');
 }
 
 void outcomes_json(const struct outcomes *o, struct json *j)
@@ -236,11 +325,14 @@ void outcomes_json(const struct outcomes *o, struct json *j)
 		[EVENT_APPLIED] = "applied",
 		[EVENT_WAITS] = "waiting",
 		[EVENT_REFUSED] = "refused",
+		[EVENT_IGNORED] = "ignored",
 	};
 
 	json_put_i64(j, "applied", o->applied);
 	json_put_i64(j, "waiting", o->waiting);
 	json_put_i64(j, "refused", o->refused);
+	if (o->ignored)
+		json_put_i64(j, "ignored", o->ignored);
 	json_put_open(j, "outcomes", '[');
 	for (const struct sent_event *sent = o->first; sent; sent = sent->next) {
 		json_open(j, '{');
@@ -248,6 +340,8 @@ void outcomes_json(const struct outcomes *o, struct json *j)
 		json_put_i64(j, "line", sent->line);
 		json_put_str(j, "type", sent->type);
 		json_put_str(j, "key", sent->key);
+		if (sent->location_id.ptr)
+			json_put_str(j, "location_id", sent->location_id);
 		json_put_text(j, "outcome", states[sent->same->state]);
 		if (sent->same->state == EVENT_REFUSED) {
 			json_put_text(j, "reason", reason_code(sent->same->reason));

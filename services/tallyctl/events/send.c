@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * tallyctl send: events from files into the topics that read them, each under its own key and in
- * the key's partition.
+ * the key's partition. A table stands for the counts in it (count_table.h).
  *
  * All are judged first (judge.h), and where one is bad none is sent. Then they go in their order,
  * in short transactions: readers wait before an open one. After an interruption the same files can
@@ -14,8 +14,10 @@
 #include "common/base/hash.h"
 #include "common/base/must.h"
 #include "common/base/timestamp.h"
+#include "services/tallyctl/events/count_table.h"
 #include "services/tallyctl/events/outcome.h"
 #include "services/tallyctl/letter.h"
+#include "services/tallyctl/outputs.h"
 #include "services/tallyctl/text_file.h"
 #include "services/tallyctl/visible.h"
 
@@ -31,8 +33,10 @@ struct sending {
 	struct read_file {
 		struct buf memory;
 		struct str text;
-	} * files;     /* as many as words */
-	unsigned file; /* at hand */
+		bool is_table;
+		struct count_list counts; /* of a table */
+	} * files;                        /* as many as words */
+	unsigned file;                    /* at hand */
 	int64_t now_ms;
 	struct buf faults; /* the first FAULTS_SHOWN */
 	unsigned events, bad;
@@ -42,6 +46,9 @@ struct sending {
 	} routes[FLEETS_MOST]; /* in the order of workers[] */
 	unsigned open, sent;   /* in the transaction at hand; in those before it */
 	bool waits;            /* --wait */
+	bool connected;
+	struct reference_store *store; /* read for tables */
+	struct count_reading tables;
 	struct outcomes outcomes;
 	struct rc rc;
 };
@@ -54,6 +61,50 @@ static struct route *route_of(struct sending *s, const struct worker *worker)
 		n++;
 	must(n < FLEETS_MOST);
 	return &s->routes[n];
+}
+
+static struct rc connect_once(struct sending *s)
+{
+	if (s->connected)
+		return OK;
+	s->connected = true;
+	return session_open(&s->session, s->invocation);
+}
+
+/* ---- files ---------------------------------------------------------------------------- */
+
+/* A table needs the company's zone and currency, also where nothing is sent. */
+static struct rc read_table(struct sending *s, const char *path, struct read_file *file)
+{
+	if (!s->connected) {
+		TRY(connect_once(s));
+		TRY(reference_read(&s->session, s->store));
+		TRY(count_reading_open(
+			&s->tables, s->invocation,
+			&(struct reference){ s->store, reference_store_newest_end(s->store), 1 },
+			s->now_ms));
+	}
+	count_table_read(&s->tables, path, file->text, &file->counts);
+	return OK;
+}
+
+static struct rc read_file(struct sending *s, const char *path, struct read_file *file)
+{
+	TRY(rc_within(text_file_read(path, EVENT_FILE_BYTES_MOST, &file->memory, &file->text), "%s",
+	              path));
+	file->is_table = count_table_is(file->text);
+	return file->is_table ? read_table(s, path, file) : OK;
+}
+
+/* Of the file at hand. */
+static void each_event(struct sending *s, event_text_fn *each)
+{
+	const struct read_file *file = &s->files[s->file];
+
+	if (!file->is_table)
+		event_file_each(file->text, each, s);
+	for (unsigned i = 0; i < file->counts.count; i++)
+		each(s, &file->counts.items[i]);
 }
 
 /* ---- judging -------------------------------------------------------------------------- */
@@ -94,15 +145,19 @@ static struct rc judge_all(struct sending *s)
 	if (invocation->word_count == 0)
 		return rc_fail(RC_USAGE, "missing argument: tallyctl send FILE..., - for stdin");
 	for (s->file = 0; s->file < invocation->word_count; s->file++) {
-		const char *path = invocation->words[s->file];
-		struct read_file *file = &s->files[s->file];
-
-		TRY(rc_within(
-			text_file_read(path, EVENT_FILE_BYTES_MOST, &file->memory, &file->text),
-			"%s", path));
-		event_file_each(file->text, judge_one, s);
+		TRY(read_file(s, invocation->words[s->file], &s->files[s->file]));
+		each_event(s, judge_one);
 	}
+	findings_print(&s->tables.findings);
 	print_faults(s);
+	if (s->tables.findings.error_count)
+		return rc_fail(RC_DATA, "nothing was sent: %u error%s",
+		               s->tables.findings.error_count,
+		               s->tables.findings.error_count == 1 ? "" : "s");
+	if (!s->connected &&
+	    (invocation_has(invocation, "--time") || invocation_has(invocation, "--location")))
+		return rc_fail(RC_USAGE,
+		               "--time and --location are for tables; events have theirs");
 	if (s->bad)
 		return rc_fail(RC_DATA, "nothing was sent: %u of %u events are invalid", s->bad,
 		               s->events);
@@ -170,7 +225,7 @@ static struct rc send_all(struct sending *s)
 {
 	TRY(session_begin(&s->session, "send", true, TRANSACTION_MS));
 	for (s->file = 0; s->file < s->invocation->word_count; s->file++)
-		event_file_each(s->files[s->file].text, send_one, s);
+		each_event(s, send_one);
 	if (rc_ok(s->rc) && s->open)
 		s->rc = commit(s);
 	return rc_ok(s->rc) ? OK
@@ -233,7 +288,7 @@ static struct rc send_files(struct sending *s)
 	s->waits = !dry && invocation_has(s->invocation, "--wait");
 	TRY(judge_all(s));
 	if (!dry && s->events) {
-		TRY(session_open(&s->session, s->invocation));
+		TRY(connect_once(s));
 		TRY(find_routes(s));
 		TRY(send_all(s));
 		if (s->waits)
@@ -249,9 +304,17 @@ static struct rc send_files(struct sending *s)
 const struct flag send_flags[] = {
 	{ "--dry-run", NULL, "validate only, send nothing" },
 	{ "--wait", NULL,
-	  "return when all are processed, and show of each: applied, what it waits for, or why it "
-	  "was refused (then exit status 65)" },
+	  "return when all are processed, and show of each: applied, ignored, what it waits for, "
+	  "or "
+	  "why it was refused (then exit status 65)" },
 	{ "--timeout", "SECONDS", "timeout of --wait, then exit status 75 (default: 60)" },
+	{ "--time", "TIME",
+	  "of a table of counts: up to when orders and movements are in them; without it, column "
+	  "time has it" },
+	{ "--location", "ID", "of a table of stock without column location_id (default: main)" },
+	{ "--decimal", "SIGN",
+	  "what stands before decimals in numbers such as 1,200: point or comma" },
+	TABLE_FLAGS,
 	NO_FLAGS,
 };
 
@@ -263,12 +326,16 @@ struct rc command_send(struct invocation *invocation)
 	s.files = arena_zalloc(invocation->memory, invocation->word_count * sizeof(*s.files));
 	arena_init(&s.memory, 65536);
 	buf_init(&s.faults, NULL);
-	outcomes_init(&s.outcomes, &s.session);
+	s.store = reference_store_new();
+	count_reading_init(&s.tables, invocation->memory);
+	outcomes_init(&s.outcomes, &s.session, s.store);
 	rc = send_files(&s);
 	for (unsigned i = 0; i < invocation->word_count; i++)
 		buf_release(&s.files[i].memory);
 	buf_release(&s.faults);
 	outcomes_release(&s.outcomes);
+	count_reading_release(&s.tables);
+	reference_store_free(s.store);
 	arena_release(&s.memory);
 	session_close(&s.session);
 	return rc;
