@@ -130,6 +130,8 @@ struct rc explain_key(struct explain *, struct str key, struct str member);
 struct rc explain_bonus(struct explain *, struct str id, struct str payee_month, bool *found);
 /* A commission line of a plan's component, with the month's total that it depends on. */
 struct rc explain_component(struct explain *, const struct line *, struct str payee_month);
+/* What each row gave; key: "scores:<scorecard_id>:<period>". */
+struct rc explain_score(struct explain *, struct str key, struct str member);
 /* A payee's month by its lines; "<payee>:<month>". */
 struct rc explain_month(struct explain *, struct str payee_month);
 

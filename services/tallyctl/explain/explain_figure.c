@@ -472,6 +472,12 @@ struct rc explain_key(struct explain *x, struct str key, struct str member)
 
 	if (str_starts(key, STR("board:")))
 		return explain_board(x, key, member);
+	if (str_starts(key, STR("scores:")))
+		return explain_score(x, key, member);
+	if (str_starts(key, STR("balance:")) && !member.ptr)
+		return explain_balance(x, key);
+	if (str_starts(key, STR("buyer:")) && !member.ptr)
+		return explain_buyer(x, key);
 	if (has_history(key))
 		return explain_history(x, key, member);
 	if (member.ptr)
@@ -486,8 +492,8 @@ struct rc explain_key(struct explain *x, struct str key, struct str member)
 			RC_USAGE,
 			"%.*s: only keys of sales:, leads:, contacts:, pay:, lines:, board:, "
 			"order:, commission:, prospect:, history:, contact:, campaign:, contest:, "
-			"pool:, rota: and alert: can be explained; tallyctl key --redis shows "
-			"others",
+			"pool:, rota:, alert:, balance:, buyer: and scores: can be explained; "
+			"tallyctl key --redis shows others",
 			STR_ARG(key));
 	TRY(parse_scope(rest, &scope));
 	TRY(redis_admin_value(x->session.redis, key, x->session.memory, &held));

@@ -23,8 +23,8 @@ struct recalling {
 
 /* ---- which documents ----------------------------------------------------- */
 
-static const char *const told[] = { "prospect", "history", "campaign", "contest",
-	                            "pool",     "rota",    "alert" };
+static const char *const told[] = { "prospect", "history", "campaign", "contest", "pool",
+	                            "rota",     "alert",   "balance",  "buyer" };
 
 static const struct entity *find_entity(struct str key, const struct worker **worker)
 {
@@ -117,15 +117,23 @@ static struct rc read_reference(void *self, struct reference_store *store)
 
 /* ---- one record ---------------------------------------------------------- */
 
-static struct str document_now(struct recalling *r)
+/* whole: also the thousand changes that a balance keeps for itself, which no step needs. */
+static struct str document_now(struct recalling *r, bool whole)
 {
 	const struct cell *cell = replay_entity(r->replay, r->history->entity, r->history->id);
+	const void *record = cell ? cell->record : NULL;
+	struct balance balance;
 	struct buf text;
 
 	if (!cell)
 		return str_of(NULL, 0);
+	if (!whole && r->history->entity->type == &balance_type) {
+		memcpy(&balance, record, sizeof(balance));
+		memset(&balance.internal, 0, sizeof(balance.internal));
+		record = &balance;
+	}
 	buf_init(&text, &r->scratch);
-	record_encode(r->history->entity->type, cell->record, &text);
+	record_encode(r->history->entity->type, record, &text);
 	if (str_eq(buf_str(&text), r->document))
 		return r->document;
 	return arena_str(r->explain->session.memory, buf_str(&text));
@@ -157,22 +165,49 @@ static void fold(struct recalling *r, const struct message *m)
 	if (!rc_ok(r->failed))
 		return;
 	replay_settle(r->replay, r->history->partition, true);
-	r->document = document_now(r);
+	r->document = document_now(r, false);
 	if (!str_eq(before, r->document))
 		history_compare(r->record, before, r->document, r->explain->session.memory);
 	if (stats->skipped > skipped)
 		r->record->told = TOLD_REPEATED;
 }
 
-/* A customer has two documents: contacts and lists are in one, all else is in the other. */
+/* A customer has three documents: contacts and lists are in one, purchases in another, all else is
+ * in the third. */
 static bool is_of_other(const struct entity *entity, struct str type)
 {
 	bool contact = str_starts(type, STR("contact.")) || str_starts(type, STR("customer."));
 
+	if (strcmp(entity->name, "buyer") == 0)
+		return true;
 	if (strcmp(entity->name, "prospect") == 0)
 		return contact;
 	return strcmp(entity->name, "history") == 0 && type.ptr && !contact &&
 	       !str_starts(type, STR("complaint."));
+}
+
+static struct str balance_place(struct str balance_id, struct str location_id, struct arena *arena)
+{
+	struct buf place;
+
+	buf_init(&place, arena);
+	buf_printf(&place, "%.*s:", STR_ARG(balance_id));
+	buf_put_key_part(&place, location_id.ptr ? location_id : MAIN_LOCATION);
+	return buf_str(&place);
+}
+
+/* The locations of a product share its key. */
+static bool is_own_event(struct recalling *r, const struct message *m)
+{
+	yyjson_val *data;
+
+	if (r->history->entity->type != &balance_type)
+		return str_eq(m->key, r->history->id);
+	if (!str_starts(r->history->id, m->key))
+		return false;
+	data = yyjson_obj_get(yyjson_doc_get_root(json_parse(m->value, &r->scratch)), "data");
+	return str_eq(balance_place(m->key, json_text_at(data, "location_id"), &r->scratch),
+	              r->history->id);
 }
 
 static void fold_event(struct recalling *r, const struct message *m)
@@ -238,15 +273,18 @@ static bool decides(const struct recalling *r, const struct record_type *type, c
 	       str_eq(record_str(type, record, "id"), owner);
 }
 
-static bool is_about(const struct recalling *r, const struct record_type *type, const void *record)
+static bool is_about(struct recalling *r, const struct record_type *type, const void *record)
 {
 	struct str first;
 
 	if (is_decided(r->history->entity))
 		return decides(r, type, record);
-	if (type->fields[0].kind != FIELD_STRING)
+	if (type->fields[0].kind != FIELD_STRING ||
+	    (type == &purchase_type) != (r->history->entity->type == &buyer_type))
 		return false;
 	memcpy(&first, (const char *)record + type->fields[0].offset, sizeof(first));
+	if (type == &balance_change_type)
+		first = balance_place(first, record_str(type, record, "location_id"), &r->scratch);
 	return str_eq(first, r->history->id);
 }
 
@@ -326,7 +364,7 @@ static void take_record(void *self, const struct message *m)
 			             arena_str(r->explain->session.memory, envelope.event.type));
 	} else if (!r->history->fleet.worker->inputs || message_header(m, STR("tw-entry"))) {
 		take_block(r, m);
-	} else if (m->key.ptr && str_eq(m->key, r->history->id)) {
+	} else if (m->key.ptr && is_own_event(r, m)) {
 		fold_event(r, m);
 	}
 }
@@ -374,7 +412,7 @@ static struct rc recall(struct recalling *r, const struct log_span *log)
 		TRY(kafka_cluster_read_span(x->session.cluster, h->fleet.topic, h->partition, *log,
 		                            take_record, r, &next));
 	TRY(r->failed);
-	h->document = r->document;
+	h->document = document_now(r, true);
 	if (h->document.ptr)
 		tell_waiting(h, x->session.memory);
 	TRY(redis_admin_value(x->session.redis, h->key, x->session.memory, &held));

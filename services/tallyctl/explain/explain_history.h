@@ -63,6 +63,10 @@ bool has_history(struct str key);
 /* thing: what in it is asked for, such as a lead's id; or absent. */
 struct rc explain_history(struct explain *, struct str key, struct str thing);
 
+/* Documents that are told in words of their own. */
+struct rc explain_balance(struct explain *, struct str key);
+struct rc explain_buyer(struct explain *, struct str key);
+
 /* The same of a contact that only its campaign knows. */
 struct rc explain_unasked(struct explain *, struct str customer_key, struct str contact_id);
 
@@ -70,6 +74,9 @@ struct rc explain_unasked(struct explain *, struct str customer_key, struct str 
 bool history_concerns(const struct history *, const struct told_record *, struct arena *);
 void history_text(const struct history *, int64_t most, struct arena *, struct buf *out);
 void history_json(const struct history *, int64_t most, struct arena *, struct buf *out);
+/* Parts of these: a line where Redis differs; the member `value`, the document's public part. */
+void history_agreement_text(const struct history *, struct buf *out);
+void history_value_json(const struct history *, struct arena *, struct json *);
 /* What became of a request to contact a customer, in words. */
 void contact_text(struct str type, struct yyjson_val *data, struct buf *out);
 /* Notes what differs between two versions of the document; either may be absent. */

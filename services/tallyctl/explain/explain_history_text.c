@@ -500,6 +500,11 @@ void history_text(const struct history *h, int64_t most, struct arena *arena, st
 	for (const struct told_record *r = h->records; r; r = r->next)
 		if (history_concerns(h, r, arena) && ++n > count - most)
 			record_text(h, r, arena, out);
+	history_agreement_text(h, out);
+}
+
+void history_agreement_text(const struct history *h, struct buf *out)
+{
 	if (!h->agrees)
 		buf_put_lit(out,
 		            "\nRedis says otherwise or is behind; tallyctl verify says how far "
@@ -584,8 +589,7 @@ static void put_record(const struct history *h, const struct told_record *r, str
 	json_close(j, '}');
 }
 
-/* The public part. */
-static void put_document(const struct history *h, struct arena *arena, struct json *j)
+void history_value_json(const struct history *h, struct arena *arena, struct json *j)
 {
 	yyjson_val *document =
 		h->document.ptr ? yyjson_doc_get_root(json_parse(h->document, arena)) : NULL;
@@ -607,7 +611,7 @@ void history_json(const struct history *h, int64_t most, struct arena *arena, st
 	json_put_text(&j, "kind", "history");
 	json_put_str(&j, "key", h->key);
 	json_put_str(&j, "thing", h->thing);
-	put_document(h, arena, &j);
+	history_value_json(h, arena, &j);
 	json_put_bool(&j, "redis_agrees", h->agrees);
 	json_put_i64(&j, "event_count", count);
 	json_put_open(&j, "events", '[');
