@@ -39,6 +39,13 @@
  * of FILE.campaigns, figures those of contacts: and `spend` in sales:. Further lines:
  *   answer      CONTACT allowed|suppressed REASON|-        the last one on topic contacts
  *   alert       KEY                   fires
+ *
+ * With --balances there are four weeks of stock and dealers' credit before --until, to be sent on
+ * the same business day, after all the above and FILE.balances.reference.json. FILE.balances has
+ * their events, of three topics: for `tallyctl send`. FILE.balances.expected.tsv has the company's
+ * figures of customers and surveys by day, and:
+ *   balance     ID:LOCATION AMOUNT COVER_DAYS|-        of balance:<balance_id>:<location_id>
+ *   alert       KEY SEVERITY          fires; no other alert of these names does
  */
 #include "services/tallyctl/gen/gen.h"
 
@@ -49,6 +56,7 @@
 
 #include "common/base/timestamp.h"
 #include "common/host/json.h"
+#include "services/tallyctl/gen/gen_balances.h"
 #include "services/tallyctl/gen/gen_contacts.h"
 #include "services/tallyctl/gen/gen_leads.h"
 #include "services/tallyctl/letter.h"
@@ -56,6 +64,7 @@
 #define ORDERS_MOST 250000 /* a million events: all lines are in memory until they are sorted */
 #define LEADS_MOST 100000
 #define CONTACTS_MOST 100000
+#define BALANCES_MOST 100000
 #define DAYS_MOST 366
 #define TAIL_DAYS 100 /* the last instalments and deliveries */
 #define FIRST_DAY "2026-01-01"
@@ -79,11 +88,16 @@ const struct flag gen_flags[] = {
 	{ "--contacts", "N",
 	  "number of customers for whom campaigns ask in the week before --until, written to "
 	  "FILE.campaigns, FILE.reports and FILE.campaigns.expected.tsv (default: 0)" },
+	{ "--balances", "N",
+	  "number of orders from a warehouse in the four weeks before --until, with counts, "
+	  "dealers' "
+	  "credit and surveys, written to FILE.balances, FILE.balances.reference.json and "
+	  "FILE.balances.expected.tsv (default: 0)" },
 	{ .name = NULL },
 };
 
 struct setting {
-	int64_t orders, seed, days, people, faults, leads, contacts;
+	int64_t orders, seed, days, people, faults, leads, contacts, balances;
 	int32_t first_day;
 	int64_t until_ms; /* since the first business day began */
 	const char *out;
@@ -137,6 +151,7 @@ static struct rc read_setting(const struct invocation *invocation, struct settin
 	TRY(invocation_int(invocation, "--faults", 0, 100, 6, &s->faults));
 	TRY(invocation_int(invocation, "--leads", 0, LEADS_MOST, 0, &s->leads));
 	TRY(invocation_int(invocation, "--contacts", 0, CONTACTS_MOST, 0, &s->contacts));
+	TRY(invocation_int(invocation, "--balances", 0, BALANCES_MOST, 0, &s->balances));
 	if (!date_parse(str_from_c(from ? from : FIRST_DAY), &s->first_day) ||
 	    !is_taken(instant_of(s, 0)))
 		return rc_fail(RC_USAGE,
@@ -150,6 +165,13 @@ static struct rc read_setting(const struct invocation *invocation, struct settin
 			"--contacts: name the time at which you send the events with --until, "
 			"at most %" PRId64 " days after --from",
 			s->days + TAIL_DAYS);
+	if (s->balances && (s->until_ms < GEN_BALANCE_DAYS * MS_PER_DAY ||
+	                    s->until_ms == INT64_MAX || !is_taken(instant_of(s, s->until_ms))))
+		return rc_fail(
+			RC_USAGE,
+			"--balances: name the time at which you send the events with --until, "
+			"at least %d days after --from",
+			GEN_BALANCE_DAYS);
 	return OK;
 }
 
@@ -220,6 +242,30 @@ static struct rc write_company(struct invocation *invocation, const struct setti
 	return rc;
 }
 
+/* With chance of their own: they change no byte of the other files. */
+static struct rc write_balances(struct invocation *invocation, const struct setting *s,
+                                const struct gen *g)
+{
+	struct draw draw = { (uint64_t)s->seed };
+	struct gen_notes notes = { .refused = 0 };
+	struct gen_stream stream;
+	struct buf records;
+	struct rc rc;
+
+	buf_init(&notes.lines, invocation->memory);
+	buf_init(&records, invocation->memory);
+	gen_stream_init(&stream, g->books, &notes, &draw, 0);
+	stream.until_ms = s->until_ms;
+	stream.ids = g->stream->ids > g->leads->ids ? g->stream->ids : g->leads->ids;
+	gen_balances(g->company, &stream, (unsigned)s->balances);
+	gen_balances_reference(g->company, &records);
+	rc = write_events(invocation, s, ".balances", &stream);
+	gen_stream_release(&stream);
+	TRY(rc);
+	TRY(write_file(invocation, s, ".balances.reference.json", &records));
+	return write_file(invocation, s, ".balances.expected.tsv", &notes.lines);
+}
+
 static struct rc write_all(struct invocation *invocation, const struct setting *s,
                            const struct gen *g)
 {
@@ -234,6 +280,8 @@ static struct rc write_all(struct invocation *invocation, const struct setting *
 		TRY(write_events(invocation, s, ".campaigns", g->campaigns));
 		TRY(write_events(invocation, s, ".reports", g->reports));
 	}
+	if (s->balances)
+		TRY(write_balances(invocation, s, g));
 	return write_events(invocation, s, "", g->stream);
 }
 
@@ -263,6 +311,8 @@ static void say(const struct invocation *invocation, const struct setting *s, co
 			           " invalid, %" PRIu64 " duplicates; %u reports\n",
 			           s->contacts, g->campaigns->count, g->books->campaigns.refused,
 			           g->books->campaigns.repeated, g->reports->count);
+		if (s->balances)
+			buf_printf(out, "%" PRId64 " orders from a warehouse\n", s->balances);
 		return;
 	}
 	json_open(&j, '{');
@@ -284,6 +334,8 @@ static void say(const struct invocation *invocation, const struct setting *s, co
 		json_put_i64(&j, "campaigns_repeated", (int64_t)g->books->campaigns.repeated);
 		json_put_i64(&j, "reports", g->reports->count);
 	}
+	if (s->balances)
+		json_put_i64(&j, "balances", s->balances);
 	json_end(&j);
 }
 

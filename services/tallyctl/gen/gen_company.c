@@ -127,6 +127,16 @@ const char *gen_product(unsigned n)
 	return products[n].id;
 }
 
+const char *gen_partner_name(unsigned n)
+{
+	return partners[n].name;
+}
+
+const char *gen_product_name(unsigned n)
+{
+	return products[n].name;
+}
+
 int64_t gen_product_price(unsigned n)
 {
 	return products[n].price;
@@ -324,7 +334,7 @@ static void put_plan(const struct gen_company *c, unsigned version, struct buf *
 	buf_put_lit(out, "]}");
 }
 
-void gen_company_write(const struct gen_company *c, struct buf *out)
+void gen_company_begin(const struct gen_company *c, bool counts_customers, struct buf *out)
 {
 	buf_put_lit(out, "[\n{\"kind\": \"company\", \"company_id\": \"all\", \"name\": "
 	                 "\"\u4e91\u6816\u5bb6\u5c45\u6709\u9650\u516c\u53f8\", "
@@ -332,7 +342,13 @@ void gen_company_write(const struct gen_company *c, struct buf *out)
 	                 " \"periods\": [\"day\", \"month\", \"quarter\", \"year\"],\n"
 	                 " \"boards\": {\"measures\": [\"collected\", \"commission\"");
 	buf_put(out, c->has_leads ? STR(", \"visits_valid\"") : STR(""));
-	buf_put_lit(out, "], \"periods\": [\"month\", \"quarter\"]}},\n");
+	buf_put_lit(out, "], \"periods\": [\"month\", \"quarter\"]}");
+	buf_put(out, counts_customers ? STR(", \"customers\": true},\n") : STR("},\n"));
+}
+
+void gen_company_write(const struct gen_company *c, struct buf *out)
+{
+	gen_company_begin(c, false, out);
 	put_units(c, out);
 	put_people(c, out);
 	put_named(channels, GEN_CHANNELS, "channel", out);

@@ -71,11 +71,14 @@ struct gen_seat gen_company_seat(struct gen_company *, unsigned person, unsigned
 #define GEN_ROTA_STEP 9
 /* The records for leads, targets and alerts, each with a comma. */
 void gen_rules_write(const struct gen_company *, struct buf *out);
+/* The beginning of a reference file, with the company's own record. */
+void gen_company_begin(const struct gen_company *, bool counts_customers, struct buf *out);
 /* The reference file for `tallyctl publish`. */
 void gen_company_write(const struct gen_company *, struct buf *out);
 
 const char *gen_channel(unsigned), *gen_partner(unsigned), *gen_project(unsigned),
 	*gen_campaign(unsigned), *gen_product(unsigned);
+const char *gen_partner_name(unsigned), *gen_product_name(unsigned);
 int64_t gen_product_price(unsigned);
 
 #endif

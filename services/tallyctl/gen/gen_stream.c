@@ -77,11 +77,11 @@ struct str gen_keyed_event(struct gen_stream *s, const char *type, const char *n
 
 	s->last_ms = at_ms > s->last_ms ? at_ms : s->last_ms;
 	return arena_printf(&s->scratch,
-	                    "{\"specversion\":\"1.0\",\"id\":\"%s\",\"source\":\"/crm\","
+	                    "{\"specversion\":\"1.0\",\"id\":\"%s\",\"source\":\"/%s\","
 	                    "\"type\":\"%s\",\"subject\":\"%s\",\"time\":\"%.*s\","
 	                    "\"data\":{\"%s\":\"%s\"%s%.*s}}",
-	                    id, type, key, STR_ARG(time), name, key, rest.len ? "," : "",
-	                    STR_ARG(rest));
+	                    id, strcmp(name, "balance_id") == 0 ? "erp" : "crm", type, key,
+	                    STR_ARG(time), name, key, rest.len ? "," : "", STR_ARG(rest));
 }
 
 struct str gen_lead_event(struct gen_stream *s, const char *type, const char *customer_key,

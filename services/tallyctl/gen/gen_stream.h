@@ -46,7 +46,7 @@ struct str gen_event(struct gen_stream *, const char *type, const char *order_id
 /* The same of a customer; `rest` is what stands behind customer_key. */
 struct str gen_lead_event(struct gen_stream *, const char *type, const char *customer_key,
                           int64_t at_ms, const char *id, struct str rest);
-/* The same of a campaign or cost: `name` is that of the field with the key. */
+/* The same of a campaign, cost or balance: `name` is that of the field with the key. */
 struct str gen_keyed_event(struct gen_stream *, const char *type, const char *name, const char *key,
                            int64_t at_ms, const char *id, struct str rest);
 /* The instant as the company writes it, in the scratch arena. */

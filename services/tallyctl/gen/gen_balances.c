@@ -1,0 +1,316 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "services/tallyctl/gen/gen_balances.h"
+
+#include <inttypes.h>
+
+#include "common/base/timestamp.h"
+#include "common/domain/calendar.h"
+
+#define WAREHOUSE "shanghai"
+#define DEMAND_DAYS (GEN_BALANCE_DAYS - 1)
+#define REORDER_DAYS 12
+#define FLOOR_PERCENT 80 /* of the list price */
+#define LIVE_FLOOR_PERCENT 75
+#define CHEAP_PERCENT 70
+#define RECEIVED 20
+#define YUAN INT64_C(100)
+#define CREDIT_LIMIT (200000 * YUAN)
+#define CREDIT_DAYS 15
+#define ANSWERS_EVERY 4 /* so many-th customer */
+
+enum { SOFA = 0, BED = 1, MATTRESS = 2, LAMP = 7 }; /* of gen_product() */
+enum { NEW_CUSTOMERS, REPEAT_ORDERS, ANSWERS, MARKS, FIGURES };
+
+/* Of each dealer. */
+static const char *const regions[GEN_PARTNERS] = { "east", "south", "north" };
+
+static const struct deal {
+	unsigned dealer, days_ago, paid_days_ago;
+	int64_t amount, paid;
+	const char *region; /* NULL: the dealer's own */
+} deals[] = {
+	{ 0, 12, 1, 140000 * YUAN, 140000 * YUAN, NULL }, /* over its limit, until it pays this */
+	{ 0, 6, 0, 30000 * YUAN, 0, NULL },
+	{ 0, 2, 0, 45000 * YUAN, 0, NULL },
+	{ 1, 25, 8, 96000 * YUAN, 30000 * YUAN, NULL },
+	{ 1, 3, 0, 100000 * YUAN, 0, NULL },
+	{ 2, 20, 0, 38000 * YUAN, 0, NULL },
+	{ 2, 1, 0, 26000 * YUAN, 0, "east" },
+};
+
+struct weeks {
+	const struct gen_company *company;
+	struct gen_stream *stream;
+	struct buf *books;
+	int64_t today; /* since the first business day */
+	unsigned orders;
+	int64_t taken[GEN_PRODUCTS], demand[GEN_PRODUCTS]; /* in all; before today */
+	int64_t figures[DEMAND_DAYS + 1][FIGURES];         /* by days ago */
+};
+
+static int64_t days_ago(const struct weeks *w, int64_t days, int64_t hour)
+{
+	return (w->today - days) * MS_PER_DAY + hour * MS_PER_HOUR;
+}
+
+static struct period_name period_name(const struct weeks *w, enum period_kind kind, int64_t ago)
+{
+	return period_of(kind, w->company->books->first_day + (int32_t)(w->today - ago));
+}
+
+/* ---- events --------------------------------------------------------------------- */
+
+static void send_keyed(struct weeks *w, const char *type, const char *name, const char *key,
+                       int64_t at_ms, struct str rest)
+{
+	gen_once(
+		w->stream, at_ms, key,
+		gen_keyed_event(w->stream, type, name, key, at_ms, gen_stream_id(w->stream), rest));
+}
+
+/* Returns its id. rest: ends with a comma. */
+static const char *order(struct weeks *w, int64_t at_ms, int64_t amount, struct str rest)
+{
+	struct gen_stream *s = w->stream;
+	const char *id = arena_printf(&s->scratch, "W-%06u", ++w->orders).ptr;
+	const char *payee_id = w->company->person[draw_below(s->draw, w->company->people)].id;
+
+	rest = arena_printf(&s->scratch,
+	                    "%.*s\"splits\":[{\"payee_id\":\"%s\",\"weight\":1}],"
+	                    "\"amount\":%" PRId64 ",\"currency\":\"CNY\"",
+	                    STR_ARG(rest), payee_id, amount);
+	gen_once(s, at_ms, id, gen_event(s, "order.created", id, at_ms, gen_stream_id(s), rest));
+	return id;
+}
+
+static void pay(struct weeks *w, const char *id, int64_t at_ms, int64_t amount)
+{
+	struct gen_stream *s = w->stream;
+	struct str rest = arena_printf(
+		&s->scratch, "\"payment_id\":\"%s-1\",\"amount\":%" PRId64 ",\"currency\":\"CNY\"",
+		id, amount);
+
+	gen_once(s, at_ms, id,
+	         gen_event(s, "payment.collected", id, at_ms, gen_stream_id(s), rest));
+}
+
+/* ---- customers -------------------------------------------------------------------- */
+
+struct sale {
+	unsigned product, customer;
+	int64_t at_ms, quantity, price;
+	const char *channel;
+};
+
+/* Paid at once. */
+static void sell(struct weeks *w, const struct sale *sale, bool is_first)
+{
+	struct arena *scratch = &w->stream->scratch;
+	int64_t ago = w->today - sale->at_ms / MS_PER_DAY, amount = sale->quantity * sale->price;
+	struct str rest = arena_printf(scratch,
+	                               "\"customer_key\":\"w-%05u\",\"channel_id\":\"%s\",\"stock_"
+	                               "location_id\":\"" WAREHOUSE
+	                               "\",\"lines\":[{\"product_id\":\"%s\",\"quantity\":%" PRId64
+	                               ",\"unit_price\":%" PRId64 "}],",
+	                               sale->customer, sale->channel, gen_product(sale->product),
+	                               sale->quantity, sale->price);
+
+	pay(w, order(w, sale->at_ms, amount, rest), sale->at_ms, amount);
+	w->taken[sale->product] += sale->quantity;
+	w->demand[sale->product] += ago > 0 ? sale->quantity : 0;
+	w->figures[ago][is_first ? NEW_CUSTOMERS : REPEAT_ORDERS]++;
+}
+
+static void answer(struct weeks *w, const struct sale *sale)
+{
+	struct arena *scratch = &w->stream->scratch;
+	int64_t *figures = w->figures[w->today - sale->at_ms / MS_PER_DAY];
+	int64_t mark = draw_between(w->stream->draw, draw_chance(w->stream->draw, 150) ? 2 : 8, 10);
+
+	send_keyed(w, "survey.answered", "customer_key",
+	           arena_printf(scratch, "w-%05u", sale->customer).ptr, sale->at_ms,
+	           arena_printf(scratch, "\"mark\":%" PRId64 ",\"channel_id\":\"%s\"", mark,
+	                        sale->channel));
+	figures[ANSWERS]++;
+	figures[MARKS] += mark;
+}
+
+/* At a steady rate; one in four has bought before. The last one is too cheap. */
+static void sell_all(struct weeks *w, unsigned count)
+{
+	int64_t from_ms = days_ago(w, DEMAND_DAYS, 0), span_ms = w->stream->until_ms - from_ms;
+	struct period_name week = period_name(w, PERIOD_WEEK, 0);
+	struct draw *draw = w->stream->draw;
+	unsigned customers = 0;
+
+	for (unsigned n = 0; n < count; n++) {
+		bool is_first = n == 0 || !draw_chance(draw, 250);
+		struct sale sale = { .product = n % GEN_PRODUCTS,
+			             .at_ms = from_ms + n * span_ms / count };
+
+		sale.customer = is_first ? customers++ : draw_below(draw, customers);
+		sale.quantity = draw_between(draw, 1, 3);
+		sale.price = gen_product_price(sale.product);
+		sale.channel = gen_channel(draw_below(draw, GEN_CHANNELS - 1));
+		sell(w, &sale, is_first);
+		if (is_first && sale.customer % ANSWERS_EVERY == 0)
+			answer(w, &sale);
+		arena_clear(&w->stream->scratch);
+	}
+	sell(w,
+	     &(struct sale){ LAMP, customers, w->stream->until_ms, 1,
+	                     gen_product_price(LAMP) * CHEAP_PERCENT / 100, "tmall" },
+	     true);
+	buf_printf(w->books, "alert\tprice_floor/channel/tmall/%s/%s\twarning\n", gen_product(LAMP),
+	           week.text);
+}
+
+static void note_figures(const struct weeks *w)
+{
+	static const char *const names[FIGURES] = { "new_customers", "repeat_orders", "answers",
+		                                    "marks" };
+
+	for (int64_t ago = DEMAND_DAYS; ago >= 0; ago--) {
+		struct period_name day = period_name(w, PERIOD_DAY, ago);
+
+		for (unsigned f = 0; f < FIGURES; f++)
+			if (w->figures[ago][f])
+				buf_printf(w->books,
+				           "figure\tleads:company:all:%s\t%s\t%" PRId64 "\n",
+				           day.text, names[f], w->figures[ago][f]);
+	}
+}
+
+/* ---- stock ------------------------------------------------------------------------ */
+
+static void send_stock(struct weeks *w, const char *type, unsigned product, int64_t at_ms,
+                       int64_t amount)
+{
+	struct arena *scratch = &w->stream->scratch;
+
+	send_keyed(w, type, "balance_id",
+	           arena_printf(scratch, "product:%s", gen_product(product)).ptr, at_ms,
+	           arena_printf(scratch, "\"location_id\":\"" WAREHOUSE "\",\"amount\":%" PRId64,
+	                        amount));
+}
+
+/* The count is made to fit what is sold: no sofa is left, beds for five days, of the others
+ * enough. */
+static void count_stock(struct weeks *w, unsigned product)
+{
+	int64_t days = product == SOFA ? 0 : product == BED ? 5 : 2 * REORDER_DAYS + 3 * product;
+	int64_t demand = w->demand[product];
+	int64_t left = (days * demand + DEMAND_DAYS - 1) / DEMAND_DAYS;
+	const char *id = gen_product(product);
+
+	send_stock(w, "balance.counted", product, days_ago(w, GEN_BALANCE_DAYS, 18),
+	           w->taken[product] + left);
+	if (product == MATTRESS) {
+		send_stock(w, "balance.moved", product, days_ago(w, 10, 9), RECEIVED);
+		left += RECEIVED;
+	}
+	buf_printf(w->books, "balance\tproduct:%s:" WAREHOUSE "\t%" PRId64, id, left);
+	if (demand)
+		buf_printf(w->books, "\t%" PRId64 "\n", left * DEMAND_DAYS / demand);
+	else
+		buf_put_lit(w->books, "\t-\n");
+	if (left ? demand && left * DEMAND_DAYS / demand < REORDER_DAYS : w->taken[product] > 0)
+		buf_printf(w->books, "alert\tstock_level/product/%s/" WAREHOUSE "\t%s\n", id,
+		           left ? "info" : "warning");
+}
+
+/* ---- dealers ---------------------------------------------------------------------- */
+
+/* Returns what is owed of it. */
+static int64_t make_deal(struct weeks *w, const struct deal *deal)
+{
+	struct period_name week = period_name(w, PERIOD_WEEK, 0);
+	const char *dealer = gen_partner(deal->dealer);
+	const char *id =
+		order(w, days_ago(w, deal->days_ago, 10), deal->amount,
+	              arena_printf(&w->stream->scratch,
+	                           "\"channel_id\":\"dealer\",\"partner_id\":\"%s\",\"buyer_region_"
+	                           "id\":\"%s\",",
+	                           dealer, deal->region ? deal->region : regions[deal->dealer]));
+
+	if (deal->paid)
+		pay(w, id, days_ago(w, deal->paid_days_ago, 15), deal->paid);
+	if (deal->paid < deal->amount && deal->days_ago > CREDIT_DAYS)
+		buf_printf(w->books, "alert\torder_overdue/%s\twarning\n", id);
+	if (deal->region)
+		buf_printf(w->books, "alert\tpartner_breach/partner/%s/region/%s\twarning\n",
+		           dealer, week.text);
+	return deal->amount - deal->paid;
+}
+
+static void keep_account(struct weeks *w, unsigned dealer)
+{
+	const char *id = gen_partner(dealer);
+	int64_t owed = 0;
+
+	send_keyed(w, "balance.counted", "balance_id",
+	           arena_printf(&w->stream->scratch, "partner:%s", id).ptr,
+	           days_ago(w, GEN_BALANCE_DAYS, 18), STR("\"amount\":0"));
+	for (size_t i = 0; i < sizeof(deals) / sizeof(deals[0]); i++)
+		if (deals[i].dealer == dealer)
+			owed += make_deal(w, &deals[i]);
+	buf_printf(w->books, "balance\tpartner:%s:main\t%" PRId64 "\t-\n", id, owed);
+	if (owed * 100 >= CREDIT_LIMIT * 80)
+		buf_printf(w->books, "alert\tcredit_limit/partner/%s\t%s\n", id,
+		           owed > CREDIT_LIMIT ? "critical" : "warning");
+}
+
+void gen_balances(const struct gen_company *company, struct gen_stream *stream, unsigned orders)
+{
+	struct weeks w = { .company = company,
+		           .stream = stream,
+		           .books = &stream->notes->lines,
+		           .today = stream->until_ms / MS_PER_DAY };
+
+	sell_all(&w, orders);
+	note_figures(&w);
+	for (unsigned product = 0; product < GEN_PRODUCTS; product++)
+		count_stock(&w, product);
+	for (unsigned dealer = 0; dealer < GEN_PARTNERS; dealer++)
+		keep_account(&w, dealer);
+	gen_stream_close(stream);
+}
+
+/* ---- the reference file ------------------------------------------------------------- */
+
+/* The alerts that would wait ten minutes do not, so that they are seen at once. */
+static const char fixed[] =
+	"{\"kind\": \"rule\", \"rule_id\": \"stock\", \"alert\": \"stock_level\", "
+	"\"for_minutes\": 0, \"keep_minutes\": 0},\n"
+	"{\"kind\": \"rule\", \"rule_id\": \"credit\", \"alert\": \"credit_limit\", "
+	"\"for_minutes\": 0, \"keep_minutes\": 0},\n"
+	"{\"kind\": \"rule\", \"rule_id\": \"overdue\", \"alert\": \"order_overdue\", "
+	"\"for_minutes\": 0, \"keep_minutes\": 0},\n"
+	"{\"kind\": \"scorecard\", \"scorecard_id\": \"dealers\", \"scope\": \"partner\", "
+	"\"period\": \"month\", \"rows\": [\n"
+	" {\"measure\": \"net\", \"from\": 0, \"to\": 50000000, \"weight\": 60},\n"
+	" {\"measure\": \"delivered_on_time\", \"of\": [\"delivered\"], \"from\": 700000, "
+	"\"to\": 950000, \"weight\": 30},\n"
+	" {\"measure\": \"refunded\", \"of\": [\"collected\"], \"from\": 100000, \"to\": 0, "
+	"\"weight\": 10}]}\n]\n";
+
+void gen_balances_reference(const struct gen_company *company, struct buf *out)
+{
+	gen_company_begin(company, true, out);
+	for (unsigned i = 0; i < GEN_PRODUCTS; i++)
+		buf_printf(out,
+		           "{\"kind\": \"product\", \"product_id\": \"%s\", \"name\": \"%s\", "
+		           "\"reorder_days\": %d, \"floors\": [{\"channel_id\": \"live\", "
+		           "\"floor\": %" PRId64 "}, {\"floor\": %" PRId64 "}]},\n",
+		           gen_product(i), gen_product_name(i), REORDER_DAYS,
+		           gen_product_price(i) * LIVE_FLOOR_PERCENT / 100,
+		           gen_product_price(i) * FLOOR_PERCENT / 100);
+	for (unsigned i = 0; i < GEN_PARTNERS; i++)
+		buf_printf(out,
+		           "{\"kind\": \"partner\", \"partner_id\": \"%s\", \"name\": \"%s\", "
+		           "\"region_ids\": [\"%s\"], \"credit_limit\": %" PRId64
+		           ", \"credit_days\": %d},\n",
+		           gen_partner(i), gen_partner_name(i), regions[i], CREDIT_LIMIT,
+		           CREDIT_DAYS);
+	buf_put(out, str_of(fixed, sizeof(fixed) - 1));
+}
