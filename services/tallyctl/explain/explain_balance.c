@@ -46,7 +46,7 @@ static void take_posting(struct statement *s, const struct told_record *record, 
 
 	if (str_eq_c(record->type, balance_change_type.name)) {
 		posting.order_id = json_text_at(data, "order_id");
-		posting.time_ms = yyjson_get_sint(yyjson_obj_get(data, "time"));
+		(void)timestamp_parse(json_text_at(data, "time"), &posting.time_ms);
 	}
 	if (str_eq_c(record->type, balance_counted_type.name)) {
 		if (posting.time_ms == s->balance.counted_ms)

@@ -1,0 +1,261 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Floors, credit and scorecards are published from tables, which change only what they name and
+read back as they are exported. Counts are sent from the tables of an ERP, or refused with their
+cell; `explain` adds a balance up, and tells purchases and scores.
+"""
+from __future__ import annotations
+
+import json
+import subprocess
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+
+import ctl
+import workbook
+from rig import Place
+from rig.redis import Redis
+from rig.stage import Stage, main, must
+from rig.workers import Fleet, tallyctl
+from test_ctl_contacts import workbook as write_workbook
+
+DATA, NOT_FOUND = 65, 66
+NINE = ("--time", f"{ctl.DAY} 09:00")
+CARD = {"kind": "scorecard", "scorecard_id": "s", "scope": "partner", "period": "quarter", "rows": [
+    {"measure": "net", "of": ["target"], "from": 600000, "to": 1000000, "weight": 50},
+    {"measure": "marks", "of": ["answers"], "from": 6125000, "to": 9000000, "weight": 20},
+    {"measure": "collected", "from": 0, "to": 125050, "weight": 20},
+    {"measure": "collected", "of": ["orders"], "from": 0, "to": 50000 * 10**6, "weight": 10}]}
+
+# Tables that are not published, and the words that say why.
+NOT_PUBLISHED = {
+    "product_id,floor\nsofa,1.234\n": 'floor: "1.234": a thousand or a decimal?',
+    "product_id,floor,list price\nsofa,90,120\n": "column list price: a table of products has no",
+    "product_id,channel_id,floor\nsofa,web,1\nsofa,web,2\n": "would never hold",
+    "in TEUR\npartner_id,credit_limit\nd-1,5\n": "write all amounts out",
+    "partner_id,credit_limit\nd-1,$5\n": "not an amount of the company's currency",
+    "scorecard_id,measure,weight\ns,net,60\n": "the weights add up to 110",
+    "scorecard_id,measure,weight\ns,collected,20\n": "2 rows of collected: add the column of",
+    "scorecard_id,measure,of,from\ns,net,target,60\n": "with its sign",
+}
+NOT_SENT = {
+    "sku,available\nsofa,1.5\n": 'table.csv:2: available: "1.5": not an integer',
+    'sku,available\nsofa,"1,200"\n': "a thousand or a decimal?",
+    "sku,available\nsofa,1,200\n": "3 cells below 2 headings",
+    "sku,available\nlamp,1\nsofa,\n": "table.csv:3: available: empty",
+    "sku,lot,available\nsofa,a,1\nsofa,b,2\n": "product:sofa is counted in",
+    "sku,on hand,amount\nsofa,3,2700\n": "column on hand: a count is what is on the shelf without",
+    "sku,dealer,available\nsofa,d-1,3\n": "stock or accounts?",
+    "dealer,owed,currency\nd-1,3,USD\n": "accounts are kept in CNY",
+    "thing,how many\nsofa,3\n": "neither events nor a table of counts",
+}
+WITHOUT_TIME = {
+    "sku,available\nsofa,1\n": "no column time",
+    "sku,available,date\nsofa,1,2026-03-05\n": "up to which time of that day",
+    "sku,available,time\nsofa,1,3/5/2026 9:00\n": "day or month first?",
+    "sku,available,time\nsofa,1,2999-03-05 9:00\n": "lies in the future",
+}
+
+
+class Office:
+    def __init__(self, stage: Stage, place: Place) -> None:
+        self.folder, self.place = stage.folder, place
+
+    def run(self, command: str, table: str, *words: str,
+            status: int = 0) -> subprocess.CompletedProcess[str]:
+        path = self.folder / "table.csv"
+        path.write_text(table, encoding="utf-8")
+        done = tallyctl(self.place, command, str(path), *words, check=False)
+        must(done.returncode == status, f"{table}ended with {done}")
+        return done
+
+    def asked(self, *words: str) -> dict:
+        return json.loads(tallyctl(self.place, *words, "--json").stdout)
+
+    def record(self, kind: str, identity: str) -> dict:
+        return next(one for one in self.asked("reference", kind) if one[f"{kind}_id"] == identity)
+
+    def amount(self, key: str) -> int | None:
+        with Redis(self.place.redis_url) as redis:
+            text = redis.command("GET", f"{self.place.redis_prefix}balance:{key}")
+        return json.loads(text or "{}").get("amount")
+
+    def count(self, table: str, *words: str) -> list[str]:
+        """What became of each row."""
+        said = json.loads(self.run("send", table, "--wait", "--json", *words).stdout)
+        return [one.get("words", one["outcome"]) for one in said["outcomes"]]
+
+
+def same(found: object, wanted: object) -> None:
+    must(found == wanted, f"{found}, not {wanted}")
+
+
+# ---- publish -----------------------------------------------------------------------------------
+
+def must_change_floors(office: Office) -> None:
+    office.run("publish", "\u5546\u54c1\u7f16\u7801,\u8865\u8d27\u5929\u6570,\u6e20\u9053,"
+                          "\u6700\u4f4e\u9650\u4ef7\nsofa,12,,100\n,,web,90.50\n00101,3,,\n")
+    web, others = {"channel_id": "web", "floor": 9050}, {"floor": 10000}
+    same(office.record("product", "sofa")["floors"], [web, others])
+    office.run("publish", "product_id,name\nsofa,Cloud\n")
+    said = office.run("publish", "product_id,channel_id,floor\nsofa,shop,\"1,095.00\"\n").stderr
+    must("sofa  Cloud  floor on shop none -> 1,095.00\n" in said, said)
+    shop = {"channel_id": "shop", "floor": 109500}
+    same(office.record("product", "sofa"), {"kind": "product", "product_id": "sofa", "name": "Cloud",
+                                            "reorder_days": 12, "floors": [web, shop, others]})
+    said = office.run("publish", "product_id,channel_id,floor\nsofa,web,\n").stderr
+    must("floor on web 90.50 -> none\n" in said, said)
+    same(office.record("product", "sofa")["floors"], [shop, others])
+
+
+def must_change_credit(office: Office) -> None:
+    office.run("publish", "\u7ecf\u9500\u5546\u7f16\u53f7;\u6388\u6743\u533a\u57df;\u4fe1\u7528"
+                          "\u989d\u5ea6;\u8d26\u671f\nd-1;r-1\u3001r-2;10\u4e07\u5143;30\n")
+    said = office.run("publish", "partner_id,credit_limit\nd-1,120000.50\n").stderr
+    must("credit_limit 100000.00 -> 120000.50" in said, said)
+    same(office.record("partner", "d-1"), {"kind": "partner", "partner_id": "d-1", "credit_days": 30,
+                                           "region_ids": ["r-1", "r-2"], "credit_limit": 12000050})
+
+
+def must_change_scorecards(office: Office) -> None:
+    office.run("publish", "scorecard_id,scope,period,from,to,weight,measure,of\n"
+                          "s,partner,quarter,60%,100%,40,net,target\n,,,6.1250,9,20,marks,answers\n"
+                          ",,,0,1250.50,20,collected,\n,,,0,500,10,collected,orders\n"
+                          ",,,0,20,10,orders,\n")
+    office.run("publish", "scorecard_id,measure,weight\ns,net,50\ns,orders,\n")
+    same(office.record("scorecard", "s"), CARD)
+
+
+def must_read_back(office: Office) -> None:
+    kinds, book = ("products", "partners", "scorecards"), office.folder / "all.xlsx"
+    tallyctl(office.place, "reference", *kinds, "--xlsx", str(book))
+    must(120000.5 in workbook.read(book)["partners"][1], f"{workbook.read(book)}")
+    for said in (tallyctl(office.place, "publish", str(book)),
+                 office.run("publish", tallyctl(office.place, "reference", *kinds, "--csv").stdout)):
+        same((said.stdout, said.stderr),
+             ("nothing to publish: all 4 records are published already\n", ""))
+
+
+def must_refuse(office: Office, command: str, tables: dict[str, str], *words: str) -> None:
+    for table, why in tables.items():
+        said = office.run(command, table, *words, status=DATA).stderr
+        must(why in said, f"{table}: {said}")
+
+
+# ---- send --------------------------------------------------------------------------------------
+
+def must_count(office: Office) -> None:
+    stock = ("Stock report\n\nItem No.;Warehouse;On hand;Available;As of\n"
+             "sofa;main;14;12;5.3.2026 09:00\nsofa;a:b;0;3-;5.3.2026 09:00\n"
+             "sofa;Subtotal;14;9;\nrug;main;4;4;5.3.2026 09:00\nTotal;;18;13;\n")
+    for _ in range(2):
+        same(office.count(stock), ["applied", "applied", "no reorder_days are published for it"])
+        same((office.amount("product:sofa:main"), office.amount("product:sofa:a%3Ab")), (12, -3))
+    same(office.count("sku,qty\nsofa,50\n", "--time", f"{ctl.DAY} 08:00"), ["a later count holds"])
+    same(office.count('sku,qty\nsofa,"1,200"\n', *NINE, "--decimal", "point"), ["applied"])
+    same(office.count(stock)[0], "another count of the same time has replaced it")
+    same(office.amount("product:sofa:main"), 1200)
+    office.count("dealer,balance\nd-1,(1250.50)\n", *NINE)
+    same(office.amount("partner:d-1:main"), -125050)
+    book = office.folder / "stock.xlsx"
+    write_workbook(book, [["\u5546\u54c1\u7f16\u7801", "\u53ef\u7528\u5e93\u5b58", "time"],
+                          ["00101", "7", 46086.375]])
+    tallyctl(office.place, "send", str(book), "--wait", "--location", "depot")
+    told = office.asked("explain", "balance:product:00101:depot")["count"]
+    same((told["amount"], told["time"]), (7, f"{ctl.DAY}T09:00:00.000Z"))
+
+
+# ---- explain -----------------------------------------------------------------------------------
+
+def moved(event_id: str, hour: int, amount: int, **more: str) -> dict:
+    return {**ctl.event("balance.moved", event_id, "", hour), "subject": "product:sofa",
+            "data": {"balance_id": "product:sofa", "amount": amount, **more}}
+
+
+def must_add_up(office: Office) -> None:
+    events = [moved("m-1", 12, 5), moved("m-1", 12, 5), moved("m-2", 10, -2), moved("m-3", 8, 9),
+              moved("m-4", 12, 1, location_id="a:b")]
+    same(office.count(json.dumps(events))[3], "a later count has it already")
+    told = office.asked("explain", "balance:product:sofa")
+    same((told["count"]["amount"], [(one["id"], one["amount"]) for one in told["changes"]],
+          told["value"]["amount"], told["redis_agrees"]),
+         (1200, [("m-2", -2), ("m-1", 5)], 1203, True))
+    said = tallyctl(office.place, "explain", "balance:product:sofa:main", "--max", "1").stdout
+    must("1 changes (--max), after them 1198\n" in said and "+5    1203  moved" in said, said)
+    same(office.asked("explain", "balance:product:sofa:a%3Ab")["change_count"], 1)
+    same(tallyctl(office.place, "explain", "balance:product:rug", check=False).returncode, NOT_FOUND)
+
+
+def must_tell_orders(office: Office) -> None:
+    """56 pieces in 28 days. The customer's first order is refunded."""
+    now = datetime.now(timezone.utc)
+    office.run("publish", json.dumps([{**ctl.PEOPLE[0], "customers": True}]), "--wait")
+    office.count("sku,qty\n00101,79\n", "--time", f"{now - timedelta(days=40):%Y-%m-%d %H:%M}")
+    events = []
+    for number, pieces in enumerate((6, 20, 30)):
+        order_id, time = f"o-{number}", (now - timedelta(days=9 - number)).isoformat()
+        line = {"product_id": "00101", "quantity": pieces, "unit_price": 100}
+        events += [{**one, "time": time} for one in (
+            ctl.created(order_id, "p-1", pieces * 100, lines=[line], customer_key="c-1"),
+            ctl.paid(order_id, "p", pieces * 100))]
+    for some in (events, [{**ctl.refunded("o-0", "p", "r", 600), "time": now.isoformat()}]):
+        office.run("send", json.dumps(some))
+        tallyctl(office.place, "lag", "--wait")
+    said = tallyctl(office.place, "explain", "balance:product:00101").stdout
+    must("23 x 28 / 56 = 11 days" in said and "-30      23  order o-2" in said, said)
+    said = tallyctl(office.place, "explain", "buyer:c-1").stdout
+    must(all(words in said for words in ("2 purchases", "new customer  o-1", "repeat order  o-2",
+                                         "o-0 left the list")) and "Redis" not in said, said)
+
+
+def must_tell_score(office: Office) -> None:
+    """No period can end during a test, so the score is put where the worker would."""
+    score = {"score": 38, "rows": [
+        {"measure": "net", "value": 850000, "points": 31}, {"measure": "marks", "points": 0},
+        {"measure": "collected", "value": 31300, "points": 5},
+        {"measure": "collected", "value": 10433 * 10**6, "points": 2}]}
+    with Redis(office.place.redis_url) as redis:
+        redis.command("HSET", f"{office.place.redis_prefix}scores:s:2026-Q1", "d-1", json.dumps(score))
+    same(tallyctl(office.place, "explain", "scores:s:2026-Q1", "d-1").stdout.splitlines()[:5], [
+        "d-1 scored 38 of 100 in 2026-Q1, by scorecard s",
+        "   31 of 50  net of target: 85%; nothing at 60%, all at 100%",
+        "    0 of 20  marks of answers: no value; nothing at 6.1250, all at 9",
+        "    5 of 20  collected: 313.00; nothing at 0.00, all at 1250.50",
+        "    2 of 10  collected of orders: 104.33; nothing at 0, all at 500"])
+    told = office.asked("explain", "scores:s:2026-Q1", "d-1")
+    same((told["value"], told["scorecard"]["rows"]), (score, CARD["rows"]))
+    same(tallyctl(office.place, "explain", "scores:s:2026-Q1", "d-2", check=False).returncode,
+         NOT_FOUND)
+
+
+def must_leave_gen_alone(office: Office) -> None:
+    words = ("gen", "--orders", "20", "--leads", "5", "--until", "2026-03-05T18:00:00+08:00", "--out")
+    without, beside = office.folder / "without", office.folder / "beside"
+    tallyctl(office.place, *words, str(without))
+    tallyctl(office.place, *words, str(beside), "--balances", "30")
+    for ending in ("", ".reference.json", ".expected.tsv", ".leads", ".leads.expected.tsv"):
+        must(Path(f"{without}{ending}").read_bytes() == Path(f"{beside}{ending}").read_bytes(),
+             f"--balances changes FILE{ending}")
+    tallyctl(office.place, "validate", f"{beside}.balances")
+
+
+def test() -> None:
+    with Stage("ctl-balances") as stage:
+        office = Office(stage, ctl.prepare(stage))
+        must_change_floors(office)
+        must_change_credit(office)
+        must_change_scorecards(office)
+        must_read_back(office)
+        must_refuse(office, "publish", NOT_PUBLISHED)
+        must_refuse(office, "send", NOT_SENT, *NINE)
+        must_refuse(office, "send", WITHOUT_TIME)
+        must_leave_gen_alone(office)
+        must_tell_score(office)
+        with Fleet(office.place, stage.folder / "logs"):
+            must_count(office)
+            must_add_up(office)
+            must_tell_orders(office)
+
+
+if __name__ == "__main__":
+    main(test)
