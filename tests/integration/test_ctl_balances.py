@@ -101,8 +101,9 @@ def must_change_floors(office: Office) -> None:
     said = office.run("publish", "product_id,channel_id,floor\nsofa,shop,\"1,095.00\"\n").stderr
     must("sofa  Cloud  floor on shop none -> 1,095.00\n" in said, said)
     shop = {"channel_id": "shop", "floor": 109500}
-    same(office.record("product", "sofa"), {"kind": "product", "product_id": "sofa", "name": "Cloud",
-                                            "reorder_days": 12, "floors": [web, shop, others]})
+    same(office.record("product", "sofa"), {
+        "kind": "product", "product_id": "sofa", "name": "Cloud", "reorder_days": 12,
+        "floors": [web, shop, others]})
     said = office.run("publish", "product_id,channel_id,floor\nsofa,web,\n").stderr
     must("floor on web 90.50 -> none\n" in said, said)
     same(office.record("product", "sofa")["floors"], [shop, others])
@@ -113,8 +114,9 @@ def must_change_credit(office: Office) -> None:
                           "\u989d\u5ea6;\u8d26\u671f\nd-1;r-1\u3001r-2;10\u4e07\u5143;30\n")
     said = office.run("publish", "partner_id,credit_limit\nd-1,120000.50\n").stderr
     must("credit_limit 100000.00 -> 120000.50" in said, said)
-    same(office.record("partner", "d-1"), {"kind": "partner", "partner_id": "d-1", "credit_days": 30,
-                                           "region_ids": ["r-1", "r-2"], "credit_limit": 12000050})
+    same(office.record("partner", "d-1"), {
+        "kind": "partner", "partner_id": "d-1", "credit_days": 30,
+        "region_ids": ["r-1", "r-2"], "credit_limit": 12000050})
 
 
 def must_change_scorecards(office: Office) -> None:
@@ -130,8 +132,8 @@ def must_read_back(office: Office) -> None:
     kinds, book = ("products", "partners", "scorecards"), office.folder / "all.xlsx"
     tallyctl(office.place, "reference", *kinds, "--xlsx", str(book))
     must(120000.5 in workbook.read(book)["partners"][1], f"{workbook.read(book)}")
-    for said in (tallyctl(office.place, "publish", str(book)),
-                 office.run("publish", tallyctl(office.place, "reference", *kinds, "--csv").stdout)):
+    table = tallyctl(office.place, "reference", *kinds, "--csv").stdout
+    for said in (tallyctl(office.place, "publish", str(book)), office.run("publish", table)):
         same((said.stdout, said.stderr),
              ("nothing to publish: all 4 records are published already\n", ""))
 
@@ -183,7 +185,8 @@ def must_add_up(office: Office) -> None:
     said = tallyctl(office.place, "explain", "balance:product:sofa:main", "--max", "1").stdout
     must("1 changes (--max), after them 1198\n" in said and "+5    1203  moved" in said, said)
     same(office.asked("explain", "balance:product:sofa:a%3Ab")["change_count"], 1)
-    same(tallyctl(office.place, "explain", "balance:product:rug", check=False).returncode, NOT_FOUND)
+    same(tallyctl(office.place, "explain", "balance:product:rug", check=False).returncode,
+         NOT_FOUND)
 
 
 def must_tell_orders(office: Office) -> None:
@@ -215,7 +218,8 @@ def must_tell_score(office: Office) -> None:
         {"measure": "collected", "value": 31300, "points": 5},
         {"measure": "collected", "value": 10433 * 10**6, "points": 2}]}
     with Redis(office.place.redis_url) as redis:
-        redis.command("HSET", f"{office.place.redis_prefix}scores:s:2026-Q1", "d-1", json.dumps(score))
+        redis.command("HSET", f"{office.place.redis_prefix}scores:s:2026-Q1", "d-1",
+                      json.dumps(score))
     same(tallyctl(office.place, "explain", "scores:s:2026-Q1", "d-1").stdout.splitlines()[:5], [
         "d-1 scored 38 of 100 in 2026-Q1, by scorecard s",
         "   31 of 50  net of target: 85%; nothing at 60%, all at 100%",
@@ -229,7 +233,7 @@ def must_tell_score(office: Office) -> None:
 
 
 def must_leave_gen_alone(office: Office) -> None:
-    words = ("gen", "--orders", "20", "--leads", "5", "--until", "2026-03-05T18:00:00+08:00", "--out")
+    words = ("gen", "--orders", "20", "--leads", "5", "--until", f"{ctl.DAY}T18:00:00Z", "--out")
     without, beside = office.folder / "without", office.folder / "beside"
     tallyctl(office.place, *words, str(without))
     tallyctl(office.place, *words, str(beside), "--balances", "30")

@@ -172,6 +172,9 @@ def draw_table(rng: random.Random, kind: str) -> Table:
     chosen = required + rng.sample(optional, rng.randint(0, len(optional)))
     table = Table(kind, [name for name in chosen if name in fields], [], [])
     items = schema.get("$defs", {}).get("row") if "rows" in required else None
+    listed = "rows"
+    if kind == "product" and rng.random() < 0.5:
+        listed, items = "floors", schema["$defs"]["floor"]
     ids = set()
     for _ in range(rng.randint(1, 12)):
         head = draw(rng, fields, required, chosen)
@@ -184,11 +187,12 @@ def draw_table(rng: random.Random, kind: str) -> Table:
         if not items:
             table.rows.append(head)
             continue
-        record["rows"] = []
+        record[listed] = []
         for _ in range(rng.randint(1, 4)):
             row = target_row(rng) if kind == "target" else draw(
                 rng, fields_of(items), items["required"], list(items["properties"]))
-            record["rows"].append(item_of(row))
+            # Values without a column `of` are those of no ratio.
+            record[listed].append({**item_of(row), **({"of": None} if kind == "scorecard" else {})})
             table.rows.append({**head, **row})
     for row in table.rows:
         table.columns += [name for name in row if name not in table.columns]

@@ -3,9 +3,9 @@
  * Reference records as a table: the other way round of table.h, so that what is written as CSV is
  * read back as the same records.
  *
- * A record with a list of rows takes a line a row, a few names one cell. Other lists and objects have no place in a table
- * that programs read: a record with some is counted, and shown without them or not at all. All of
- * it lives in the arena. Nothing fails.
+ * A record with a list of rows takes a line a row, a few names one cell. Other lists and objects
+ * have no place in a table that programs read: a record with some is counted, and shown without
+ * them or not at all. All of it lives in the arena. Nothing fails.
  */
 #ifndef TALLY_TALLYCTL_RECORD_TABLE_H
 #define TALLY_TALLYCTL_RECORD_TABLE_H

@@ -4,9 +4,9 @@
  * programs keep them.
  *
  * A row is a header if it names the id of a kind ("payee_id"); what stands above the first is a
- * title. Rows of one plan, target, scorecard or product are gathered into one record. Only what can be read in one way
- * is taken; everything else is a finding with its place. The record that comes out is the one that
- * a JSON file would hold, and is checked as that.
+ * title. Rows of one plan, target, scorecard or product are gathered into one record. Only what can
+ * be read in one way is taken; everything else is a finding with its place. The record that comes
+ * out is the one that a JSON file would hold, and is checked as that.
  */
 #ifndef TALLY_TALLYCTL_TABLE_H
 #define TALLY_TALLYCTL_TABLE_H

@@ -3,7 +3,8 @@
  * The header row of a table: which kind of records it has, and what its columns are.
  *
  * A column is a field of the kind's record, or of its list `rows` (rates of a plan, measures of a
- * target) or `floors`. Found by names in the generated field tables, so that a new field needs no code here.
+ * target) or `floors`. Found by names in the generated field tables, so that a new field needs no
+ * code here.
  */
 #ifndef TALLY_TALLYCTL_TABLE_HEADER_H
 #define TALLY_TALLYCTL_TABLE_HEADER_H
