@@ -23,6 +23,7 @@ class Company:
         self.teams = self.names(records, "team", "unit_id")
         self.partners = self.names(records, "partner", "partner_id")
         self.channels = self.names(records, "channel", "channel_id")
+        self.products = self.names(records, "product", "product_id")
         self.counts["team"] = len(self.teams)
         self.plans = [record for record in records if record["kind"] == "plan"]
         self.people: dict[str, list[dict]] = defaultdict(list)

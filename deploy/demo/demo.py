@@ -29,6 +29,7 @@ from rig import Place, kafka, program  # noqa: E402
 from rig.redis import Redis  # noqa: E402
 from sample import settle  # noqa: E402
 from story import Neglected, Story  # noqa: E402
+from warehouse import Warehouse  # noqa: E402
 
 BAR = 40
 SHOWN = 5
@@ -147,6 +148,16 @@ def tell_story(market: Market, neglected: Neglected, payday: Payday) -> bool:
     return not problems
 
 
+def tell_warehouse(market: Market, folder: Path) -> bool:
+    report.heading("Four weeks of the warehouse and the dealers")
+    warehouse = Warehouse(market, folder)
+    warehouse.happen()
+    ok = tell_outcome([warehouse.all()])
+    if ok:
+        warehouse.tell()
+    return ok
+
+
 def send_costs(place: Place, costs: Path, books: Books) -> None:
     """What advertising cost; the books of the orders know nothing of it."""
     count = len(costs.read_text(encoding="utf-8").splitlines())
@@ -195,7 +206,8 @@ def run(options: argparse.Namespace) -> bool:
             report.payee_lines(redis, place.redis_prefix, company, leader, outcome.events)
         report.refusals(outcome.reasons + lead_outcome.reasons)
         print(f"and {books.repeated + leads.repeated:,} duplicates, ignored")
-        return tell_story(market, neglected, Payday(market, books, leads)) and ok
+        ok = tell_story(market, neglected, Payday(market, books, leads)) and ok
+        return tell_warehouse(market, folder) and ok
 
 
 def main() -> int:

@@ -3,8 +3,9 @@
 # The whole tour, from nothing: starts everything on this machine, publishes the company that
 # `tallyctl gen` makes, streams the leads and orders of its last 90 days with all that goes wrong in
 # them, compares every figure, board, order, commission, claim and refusal with the books of gen,
-# shows a few of them, follows three customers and ends what it started. The data stays: `make up`
-# goes on with it. Exit status 1: something was not exact.
+# shows a few of them, follows three customers, the stock and the dealers' credit, and ends what it
+# started. The data stays: `make up` goes on with it.
+# Exit status 1: something was not exact.
 #
 # usage: demo.sh [--orders N] [--leads N] [--seed S] [--keep]
 #        --keep: leave it running, `make down` ends it

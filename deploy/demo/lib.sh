@@ -21,7 +21,7 @@ readonly BROKER_PORT=${DEMO_BROKER_PORT:-19092}
 readonly REDIS_PORT=${DEMO_REDIS_PORT:-16379}
 readonly HTTP_PORT=${DEMO_HTTP_PORT:-18081}
 readonly SERVERS=(--brokers "127.0.0.1:$BROKER_PORT" --redis "redis://127.0.0.1:$REDIS_PORT")
-readonly WORKERS=(orders commissions scoreboard alerts leads campaigns)
+readonly WORKERS=(orders commissions scoreboard alerts leads campaigns balances)
 
 # shellcheck source=deploy/local/lib.sh
 . "$ROOT/deploy/local/lib.sh"

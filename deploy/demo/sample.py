@@ -5,7 +5,8 @@
 make   writes the files into a folder: orders.tsv, orders.tsv.leads, their books, and company.json
        for `tallyctl publish`
 load   sends the events, then publishes deadlines.json. Deadlines begin at an event's arrival, and
-       these events all arrive at once: with deadlines in force everybody would be late.
+       these events all arrive at once: with deadlines in force everybody would be late. Then
+       come the bounds and the last four weeks of the warehouse and the dealers.
 
 usage: sample.py make|load --folder DIR [--brokers B --redis URL]
        environment: DEMO_ORDERS (40000), DEMO_LEADS (3000), DEMO_SEED (2026)
@@ -29,6 +30,7 @@ from rig.workers import tallyctl  # noqa: E402
 
 DAYS = incentives.DAYS
 SETTLE_S = 300
+WAREHOUSE_ORDERS = 600
 DEADLINES = HERE / "deadlines.json"
 
 
@@ -38,12 +40,18 @@ def files(folder: Path) -> dict[str, Path]:
             "campaigns": folder / "costs.tsv"}
 
 
+def warehouse(folder: Path) -> Path:
+    """Its events, of three topics."""
+    return folder / "orders.tsv.balances"
+
+
 def make(folder: Path) -> None:
     now = datetime.now(WALL)
     out = folder / "orders.tsv"
     done = subprocess.run(
         [program("tallyctl"), "gen", "--orders", os.environ.get("DEMO_ORDERS", "40000"),
          "--leads", os.environ.get("DEMO_LEADS", "3000"),
+         "--balances", str(WAREHOUSE_ORDERS),
          "--seed", os.environ.get("DEMO_SEED", "2026"), "--days", str(DAYS),
          "--from", f"{now - timedelta(days=DAYS - 1):%Y-%m-%d}",
          "--until", now.isoformat(timespec="milliseconds"), "--out", str(out)],
@@ -72,6 +80,13 @@ def publish_deadlines(place: Place) -> None:
     tallyctl(place, "publish", "--wait", str(DEADLINES))
 
 
+def load_warehouse(place: Place, folder: Path) -> None:
+    """After all other orders, which it does not deliver."""
+    tallyctl(place, "publish", "--wait", f"{warehouse(folder)}.reference.json")
+    tallyctl(place, "send", str(warehouse(folder)))
+    settle(place)
+
+
 def load(place: Place, folder: Path) -> None:
     for topic, path in files(folder).items():
         subprocess.run([program("produce"), "--brokers", place.brokers,
@@ -79,6 +94,7 @@ def load(place: Place, folder: Path) -> None:
                        stdout=subprocess.DEVNULL, check=True)
     settle(place)
     publish_deadlines(place)
+    load_warehouse(place, folder)
 
 
 def main() -> int:

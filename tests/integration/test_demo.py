@@ -20,7 +20,9 @@ SHOWN = ("all as the books say", "events of leads", "p99 ", "by month", "today",
          "Top ten", "because of", "Refused", "not_json", "over_refund", "order_limit",
          "null_value", "wrong_partition", "customer_limit", "the rota gives it to", "commission of",
          "(protected)", "critical, ", "signed contracts for", "statements: all as the books say",
-         "most-visits, place 1", "carried forward to the next statement")
+         "most-visits, place 1", "carried forward to the next statement", "sold out",
+         "passes its credit limit", "order_overdue/", "price_floor/", "partner_breach/",
+         "figures of customers: all as the books say", "dealers are scored by")
 
 
 def must_be_gone(folder: Path) -> None:
