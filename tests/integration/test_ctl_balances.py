@@ -32,6 +32,7 @@ NOT_PUBLISHED = {
     "product_id,floor\nsofa,1.234\n": 'floor: "1.234": a thousand or a decimal?',
     "product_id,floor,list price\nsofa,90,120\n": "column list price: a table of products has no",
     "product_id,channel_id,floor\nsofa,web,1\nsofa,web,2\n": "would never hold",
+    "product_id,name\nsofa,a\0b\n": "a zero byte",
     "in TEUR\npartner_id,credit_limit\nd-1,5\n": "write all amounts out",
     "partner_id,credit_limit\nd-1,$5\n": "not an amount of the company's currency",
     "scorecard_id,measure,weight\ns,net,60\n": "the weights add up to 110",
@@ -47,6 +48,7 @@ NOT_SENT = {
     "sku,on hand,amount\nsofa,3,2700\n": "column on hand: a count is what is on the shelf without",
     "sku,dealer,available\nsofa,d-1,3\n": "stock or accounts?",
     "dealer,owed,currency\nd-1,3,USD\n": "accounts are kept in CNY",
+    "sku,available\n": "did the export fail?",
     "thing,how many\nsofa,3\n": "neither events nor a table of counts",
 }
 WITHOUT_TIME = {
@@ -94,7 +96,8 @@ def same(found: object, wanted: object) -> None:
 
 def must_change_floors(office: Office) -> None:
     office.run("publish", "\u5546\u54c1\u7f16\u7801,\u8865\u8d27\u5929\u6570,\u6e20\u9053,"
-                          "\u6700\u4f4e\u9650\u4ef7\nsofa,12,,100\n,,web,90.50\n00101,3,,\n")
+                          "\u6700\u4f4e\u9650\u4ef7\nsofa,12,,100\n,,web,90.50\n00101,3,,\n"
+                          "Total,15,,190.50\n")
     web, others = {"channel_id": "web", "floor": 9050}, {"floor": 10000}
     same(office.record("product", "sofa")["floors"], [web, others])
     office.run("publish", "product_id,name\nsofa,Cloud\n")
@@ -157,6 +160,8 @@ def must_count(office: Office) -> None:
     same(office.count('sku,qty\nsofa,"1,200"\n', *NINE, "--decimal", "point"), ["applied"])
     same(office.count(stock)[0], "another count of the same time has replaced it")
     same(office.amount("product:sofa:main"), 1200)
+    said = office.run("send", "sku,store,qty\nsofa,Main,1\n", *NINE, "--dry-run").stderr
+    must("location Main is not main" in said, said)
     office.count("dealer,balance\nd-1,(1250.50)\n", *NINE)
     same(office.amount("partner:d-1:main"), -125050)
     book = office.folder / "stock.xlsx"

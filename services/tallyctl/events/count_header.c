@@ -172,18 +172,12 @@ bool count_header_read(struct count_header *h, const struct sheet *sheet, unsign
 
 /* ---- rows ----------------------------------------------------------------------------- */
 
-/* The word alone: a product may be called q1-lamp. */
 static bool says_total(const struct sheet_row *row, unsigned column)
 {
 	char room[SHEET_NAME_BYTES];
-	struct str word;
 
-	if (column >= row->count)
-		return false;
-	word = sheet_plain_name(row->cells[column].text, room);
-	if (str_ends(word, STR(":")))
-		word.len--;
-	return office_word(STR("total"), word) > 0;
+	return column < row->count &&
+	       office_word_is_total(sheet_plain_name(row->cells[column].text, room));
 }
 
 const char *count_header_side_row(const struct count_header *h, const struct sheet_row *row)

@@ -252,6 +252,18 @@ static void add_event(const struct counting *t, const struct balance_counted *co
 		(struct event_text){ t->row->number, count->balance_id, buf_str(&value) };
 }
 
+/* Orders that name no location would not take from it. */
+static void check_location(const struct counting *t, struct str location_id)
+{
+	char room[SHEET_NAME_BYTES];
+
+	if (location_id.ptr && !str_eq(location_id, MAIN_LOCATION) &&
+	    str_eq(sheet_plain_name(location_id, room), MAIN_LOCATION))
+		findings_warning(t->how.findings, str_from_c(t->how.file),
+		                 "location %.*s is not main, from which orders take that name none",
+		                 STR_ARG(location_id));
+}
+
 static void take_cells(const struct counting *t)
 {
 	const struct count_header *h = &t->header;
@@ -264,6 +276,7 @@ static void take_cells(const struct counting *t)
 		count.location_id = read_id(t, h->location);
 	else if (h->kind == BALANCE_STOCK)
 		count.location_id = t->reading->location_id;
+	check_location(t, count.location_id);
 	if (h->currency != NO_COLUMN)
 		check_currency(t);
 	if (!id.ptr || t->how.findings->error_count > errors)
@@ -333,7 +346,7 @@ void count_table_read(struct count_reading *c, const char *file, struct str byte
 		.out = out,
 	};
 	struct sheet *sheets;
-	unsigned count, read = 0;
+	unsigned count, read = 0, errors = c->findings.error_count;
 
 	if (!rc_ok(table_file_sheets(bytes, c->encoding, sheet_columns, c->memory, &sheets,
 	                             &count))) {
@@ -355,4 +368,7 @@ void count_table_read(struct count_reading *c, const char *file, struct str byte
 		findings_error(&c->findings, str_from_c(file),
 		               "neither events nor a table of counts: no row names product_id and "
 		               "available, or partner_id and owed");
+	else if (!out->count && c->findings.error_count == errors)
+		findings_error(&c->findings, str_from_c(file),
+		               "no count stands below its headings; did the export fail?");
 }

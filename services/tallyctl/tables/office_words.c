@@ -75,6 +75,13 @@ bool office_word_is_sum(struct str word)
 	return false;
 }
 
+bool office_word_is_total(struct str word)
+{
+	if (str_ends(word, STR(":")))
+		word.len--;
+	return office_word(STR("total"), word) > 0;
+}
+
 bool office_word_is_scale(struct str word)
 {
 	struct str scales = words_of(STR("scale"));

@@ -17,6 +17,8 @@ extern const size_t office_words_text_len;
 unsigned office_word(struct str list, struct str word);
 /* "total", "summe_team_nord", "q1": does the word say that something is a sum? */
 bool office_word_is_sum(struct str word);
+/* The word alone, as in the place of an id: a product may be called q1-lamp. */
+bool office_word_is_total(struct str word);
 /* "in_teur": are amounts given in thousands or more? */
 bool office_word_is_scale(struct str word);
 

@@ -59,12 +59,25 @@ static bool can_sum_up(const struct table_header *h, struct str id)
 	       str_find(id, ':') == id.len;
 }
 
+/* Floors and credit limits are added up, too, and need nothing beside the id; a product or partner
+ * of such an id has a name. */
+static bool sums_amounts(const struct table_header *h, const struct sheet_row *row, unsigned id)
+{
+	char room[SHEET_NAME_BYTES];
+
+	return (table_header_has_floors(h) || table_header_column(h, "credit_limit") < h->count) &&
+	       !text_in(row, table_header_column(h, "name")).ptr &&
+	       office_word_is_total(sheet_plain_name(text_in(row, id), room));
+}
+
 /* The word stands where there is no id, in its place, or beside one in a column that is not ours:
  * "total, 30 people". A partner whose name or id is Total is complete. */
 static bool is_total(const struct table_header *h, const struct sheet_row *row, unsigned id)
 {
 	bool has_id = text_in(row, id).ptr != NULL, complete = is_complete(h, row, id);
 
+	if (has_id && sums_amounts(h, row, id))
+		return true;
 	for (unsigned i = 0; i < row->count && i < h->count; i++) {
 		if (!is_sum(text_in(row, i)))
 			continue;

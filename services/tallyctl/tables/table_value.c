@@ -95,6 +95,8 @@ static json_t *text_of(const struct value_reading *v, const struct sheet_cell *c
 		return wrong(v, cell,
 		             "spreadsheets keep 15 digits of a number; format the column as text, "
 		             "and write it again");
+	if (str_find(plain, '\0') < plain.len)
+		return wrong(v, cell, "has a zero byte in it; write it again");
 	text = json_stringn(plain.ptr, plain.len);
 	return text ? text : wrong(v, cell, "not text");
 }
