@@ -22,7 +22,6 @@
 
 #define TRANSACTION_MS 10000
 #define TRANSACTION_RECORDS 500
-#define DATE_BYTES 10
 #define STATUSES \
 	"sent, delivered, opened, clicked, responded, declined, complained, unsubscribed, failed"
 #define INSTANT "a time such as 2026-03-05 09:30, or with UTC offset 2026-03-05T09:30:00+08:00"
@@ -73,33 +72,14 @@ static void wrong(struct reporting *r, const struct sheet_row *row, const char *
 	findings_error(&r->findings, customer_list_place(&r->list, row), "%s", words);
 }
 
-/* Databases write a space before the hours. */
-static bool parse_instant(struct str text, int64_t *out)
-{
-	char room[40];
-
-	if (text.len > DATE_BYTES && text.len < sizeof(room) && text.ptr[DATE_BYTES] == ' ') {
-		memcpy(room, text.ptr, text.len);
-		room[DATE_BYTES] = 'T';
-		text.ptr = room;
-	}
-	return timestamp_parse(text, out);
-}
-
 /* NULL, or what is wrong with it. */
 static const char *parse_time(const struct reporting *r, struct str text, int64_t *out)
 {
-	struct written_time time;
-
-	if (!parse_instant(text, out)) {
-		switch (written_time_parse(text, r->dates, &time)) {
-		case DATE_FINE: break;
-		case DATE_AMBIGUOUS:
-			return "day or month first? Say --dates day-first or month-first";
-		case DATE_SHORT_YEAR: return "write the year with four digits";
-		case DATE_NONE: return "expected " INSTANT;
-		}
-		*out = zone_instant(r->zone, time.day, time.of_day_ms);
+	switch (written_instant_parse(text, r->dates, r->zone, out)) {
+	case DATE_FINE: break;
+	case DATE_AMBIGUOUS: return "day or month first? Say --dates day-first or month-first";
+	case DATE_SHORT_YEAR: return "write the year with four digits";
+	case DATE_NONE: return "expected " INSTANT;
 	}
 	return *out > r->now_ms + LIMIT_TIME_AHEAD_MS ? "it lies in the future" : NULL;
 }
