@@ -107,11 +107,11 @@ main() {
 	publish_once
 	for name in "${WORKERS[@]}"; do
 		start_worker "$name" "$port"
-		port=$((port + 1))
+		port=$((port + 1 == PAGE_PORT ? port + 2 : port + 1))
 	done
 	make_secret "$TOKEN"
 	make_secret "$LINK_KEY"
-	start_worker dashboard "$port"
+	start_worker dashboard "$PAGE_PORT"
 	wait_settled
 	if [ -z "${1:-}" ]; then
 		load_once
@@ -122,7 +122,7 @@ main() {
 		Redis    redis-cli -p $REDIS_PORT keys 'tally:sales:company:all:*'
 		workers  ${WORKERS[*]}: http://127.0.0.1:$HTTP_PORT and the ports after it
 		         (/livez /readyz /metrics /shards)
-		$(tell_page "$port" "$terminal")
+		$(tell_page "$PAGE_PORT" "$terminal")
 		files    $DEMO_DIR
 		make down ends it
 	EOF
