@@ -5,9 +5,9 @@
  *
  * The shards are those of the runtime; the fold does not know where it runs. Records go in by
  * replay_fold(); outputs and the values that people read come out through the sink, entities stay
- * in memory until they are archived or the replay is freed. Nothing is suppressed, nothing is evicted, no timer is
- * appended. What came out does not depend on where batches were cut, but for blocks: they are to
- * be compared entry by entry or as sums.
+ * in memory until they are archived or the replay is freed. Nothing is suppressed, nothing is
+ * evicted, no timer is appended. What came out does not depend on where batches were cut, but for
+ * blocks: they are to be compared entry by entry or as sums.
  *
  * The caller reads the log, in offset order from the shard's origin, and the reference topic. It
  * can fail only before an order of a logic version that this build does not know, and where the

@@ -18,6 +18,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Callable
 
+import archiver
 import ladder as ladders
 from lane import PARTITIONS, Ground, Lane
 from plan import NOTHING, POINTS, Cell
@@ -213,8 +214,10 @@ class Run:
         return Stream(worker, self.ground.folder / "events.tsv", ladder.count)
 
     def go(self) -> None:
-        with self.fleet, Sending(self.ground.place, self.work(), topic_of(self.cell.worker),
-                                 self.struck) as sending:
+        archiving = archiver.Archiver(self.ground.place,
+                                      archiver.WANTED and self.cell.worker not in STREAMS)
+        with self.fleet, archiving, Sending(self.ground.place, self.work(),
+                                            topic_of(self.cell.worker), self.struck) as sending:
             self.wait_for_load()
             self.surrounding.ready(self)
             self.start_victim()
@@ -231,7 +234,9 @@ class Run:
             except Failed as failure:
                 raise Failed(f"{failure}\n{self.fleet.log_tails()}") from failure
             sending.finish(SETTLE_S)
+            archiving.stop()
             self.settle()
+            archiving.restore()
             statuses = self.fleet.drain()
             must(not any(statuses.values()), f"not all drained: {statuses}")
         self.must_be_exact()

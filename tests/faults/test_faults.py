@@ -8,7 +8,8 @@ side by side in lanes, since most of their time is waiting for timeouts.
 
 environment: FAULTS=cover (each two choices together once; the default), each (every choice once),
              full (every triple), or names, FAULTS_LANES=3, FAULTS_JSON=file (build/faults.json),
-             FAULTS_SETTLE_S=90 (until all must be recovered), TALLY_SEED, TALLY_TEST_KEEP=1
+             FAULTS_SETTLE_S=90 (until all must be recovered), TALLY_SEED, TALLY_TEST_KEEP=1,
+             FAULTS_ARCHIVE=1 (orders are archived meanwhile)
 """
 from __future__ import annotations
 

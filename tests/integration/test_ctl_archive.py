@@ -101,6 +101,7 @@ def must_be_found(stage: Stage, place: Place, dashboard: Dashboard, before: dict
     for name, found in answers(place, dashboard).items():
         must(found == before[name], f"{name}: {found} instead of {before[name]}")
     where = ctl.answer(place, "key", "order", "o-1", "--redis")["keys"][1]
+    must(where["key"] == f"{place.redis_prefix}archived:o-1", f"{where}")
     without = Dashboard(place, stage.logs, 2).start().ready()
     for page in PAGES:
         detail = without.problem("/api/v1/" + "/".join(page), 404)["detail"]
@@ -111,7 +112,8 @@ def must_be_found(stage: Stage, place: Place, dashboard: Dashboard, before: dict
 
 
 def must_take_late_events(stage: Stage, place: Place) -> None:
-    late = ctl.write(stage, "late.json", [ctl.paid("o-1", "b", 50000), ctl.created("o-2", "p-1", 1)])
+    late = ctl.write(stage, "late.json",
+                     [ctl.paid("o-1", "b", 50000), ctl.created("o-2", "p-1", 1)])
     said = json.loads(tallyctl(place, "send", str(late), "--wait", "--json", check=False).stdout)
     must((said["applied"], said["refused"]) == (1, 1), f"{said}")
     must(ids(place, "archived") == OLD - {"o-1"}, "a refused event brought its order back")

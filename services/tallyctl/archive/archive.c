@@ -49,7 +49,7 @@ struct archiving {
 	int64_t said_ms; /* when progress was last said */
 };
 
-/* ---- what is asked for, and whether it can be done ------------------------------------------ */
+/* ---- what is asked for, and whether it can be done -------------------------------------- */
 
 static struct rc read_age(struct archiving *a)
 {
@@ -119,7 +119,7 @@ static void say_progress(struct archiving *a)
 	        a->restores ? "restored" : "so far are old enough");
 }
 
-/* ---- which orders ----------------------------------------------------------------------------- */
+/* ---- which orders ----------------------------------------------------------------------- */
 
 static int64_t later(int64_t a, int64_t b)
 {
@@ -153,7 +153,7 @@ static bool is_old(const struct archiving *a, const struct order *order)
 	       !order->has_overdue_minor && latest_ms(&order_type, order) < a->before_ms;
 }
 
-/* ---- archiving --------------------------------------------------------------------------------- */
+/* ---- archiving -------------------------------------------------------------------------- */
 
 /* As a JSON string; ids and documents have no control characters. */
 static size_t escaped_bytes(struct str text)
@@ -227,7 +227,7 @@ static struct rc archive_old(struct archiving *a)
 	return rc_ok(rc) ? courier_finish(&a->courier) : rc;
 }
 
-/* ---- restoring --------------------------------------------------------------------------------- */
+/* ---- restoring -------------------------------------------------------------------------- */
 
 /* The first of the list: those of one shard whose archive records it can read at once. */
 static struct rc restore_some(struct archiving *a, const struct archived *list, size_t left)
@@ -272,7 +272,7 @@ static struct rc restore_all(struct archiving *a)
 	               list.items[0].offset);
 }
 
-/* ---- the command ------------------------------------------------------------------------------- */
+/* ---- the command ------------------------------------------------------------------------ */
 
 static void say_answer(const struct archiving *a)
 {

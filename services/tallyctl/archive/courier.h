@@ -3,11 +3,11 @@
  * Brings the records of tallyctl archive into the partitions of `orders` without holding up the
  * events behind them.
  *
- * Three things see to that. Records wait here until some are together, so that a transaction, before
- * which all readers wait, is open for milliseconds only. They go no faster than a rate. And nothing
- * goes while the workers have not passed what was in the log half a second ago, so a slow worker
- * slows this down instead of getting a backlog. Failures are the cluster's, and RC_TRY_AGAIN where
- * the workers stand still.
+ * Three things see to that. Records wait here until some are together, so that a transaction,
+ * before which all readers wait, is open for milliseconds only. They go no faster than a rate. And
+ * nothing goes while the workers have not passed what was in the log half a second ago, so a slow
+ * worker slows this down instead of getting a backlog. Failures are the cluster's, and RC_TRY_AGAIN
+ * where the workers stand still.
  */
 #ifndef TALLY_TALLYCTL_COURIER_H
 #define TALLY_TALLYCTL_COURIER_H

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: Apache-2.0
+"""With FAULTS_ARCHIVE=1 orders are archived again and again while a cell runs.
+
+The ladder's orders are all old, so most of their events then find them in the log. A run may fail
+while something is broken; that is what a nightly one would meet, too.
+"""
+from __future__ import annotations
+
+import json
+import os
+import threading
+
+from rig import Place
+from rig.stage import must
+from rig.workers import tallyctl
+
+WANTED = bool(os.environ.get("FAULTS_ARCHIVE"))
+PAUSE_S = 0.5
+RUN_S = 300
+
+
+class Archiver:
+    def __init__(self, place: Place, wanted: bool) -> None:
+        self.place, self.wanted, self.archived = place, wanted, 0
+        self.over = threading.Event()
+        self.thread = threading.Thread(target=self.run, daemon=True)
+
+    def __enter__(self) -> "Archiver":
+        if self.wanted:
+            self.thread.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.over.set()
+
+    def run(self) -> None:
+        while not self.over.wait(PAUSE_S):
+            done = tallyctl(self.place, "archive", "--older-than", "30d", "--json",
+                            timeout_s=RUN_S, check=False)
+            self.archived += 0 if done.returncode else json.loads(done.stdout)["archived"]
+
+    def stop(self) -> None:
+        self.over.set()
+        if self.wanted:
+            self.thread.join()
+
+    def restore(self) -> None:
+        """The oracle looks for every order in Redis."""
+        if self.wanted:
+            must(self.archived, "nothing was archived")
+            tallyctl(self.place, "archive", "--restore", timeout_s=RUN_S)
