@@ -62,7 +62,8 @@
 	X(REASON_ORDER_LIMIT, "order_limit",                                                     \
 	  "the order has 512 events, or 32 on hold, or a sum would exceed 10^15 minor units",    \
 	  "what its held events need has arrived")                                               \
-	X(REASON_ORDER_ARCHIVED, "order_archived", "the order was archived", NULL)               \
+	X(REASON_ORDER_ARCHIVED, "order_archived", "the order's archive record was deleted",     \
+	  "the deleted records of the topic were restored")                                      \
 	X(REASON_WRONG_STATE, "wrong_state", "the event is not allowed in the current state",    \
 	  "the missing event has arrived")                                                       \
 	X(REASON_ALREADY_EXISTS, "already_exists", "it already exists with different content",   \

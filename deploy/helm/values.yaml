@@ -41,6 +41,14 @@ partitions: 8
 topics:
   create: true
 
+# Moves orders without events for so long out of Redis, every night. Read docs/ARCHIVE.md first.
+archive:
+  enabled: false
+  olderThan: 400d
+  schedule: "30 3 * * *"
+  resources:
+    requests: {cpu: 500m, memory: 256Mi}
+
 # KEDA must be installed. A worker gets more processes while it lags, up to one a partition.
 autoscaling:
   enabled: false

@@ -72,8 +72,8 @@ static const struct output *const outputs[] = {
 
 static const struct redis_key keys[] = {
 	{ "archived:<order_id>", "string",
-	  "In the place of `order:<order_id>` after `tallyctl archive`: the offset of the "
-	  "record in the order's partition of `orders` that has the document.",
+	  "in the place of `order:<order_id>` after `tallyctl archive`: the offset of the "
+	  "record in the order's partition of `orders` that has the document",
 	  STR_INIT("archived:"), owner_is_id },
 	{ "owed:orders", "sorted set",
 	  "orders that have a due date and still owe something, by that date in days since 1970",

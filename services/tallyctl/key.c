@@ -169,8 +169,10 @@ static struct rc follow_archived(struct asking *a, struct found *order)
 	struct found *where = &a->keys[a->count];
 	struct fleet fleet;
 
-	add(a, order->worker, orders_entity()->archive_prefix, "string", order->owner, order->owner);
+	add(a, order->worker, orders_entity()->archive_prefix, "string", order->owner,
+	    order->owner);
 	where->partition = order->partition;
+	TRY(redis_admin_name(a->session.redis, where->name, arena, &where->whole));
 	TRY(redis_admin_value(a->session.redis, where->name, arena, &where->value));
 	if (where->value.count == 0) {
 		a->count--;
@@ -201,7 +203,8 @@ static struct rc ask(struct asking *a, bool for_values)
 		if (row.partitions > 0 && row.partitions <= INT32_MAX)
 			key->partition = hash_partition(key->owner, (int32_t)row.partitions);
 	}
-	if (str_starts(a->keys->name, orders_entity()->prefix) && a->keys->value.count == 0)
+	if (for_values && str_starts(a->keys->name, orders_entity()->prefix) &&
+	    a->keys->value.count == 0)
 		return follow_archived(a, a->keys);
 	return OK;
 }

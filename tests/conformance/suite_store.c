@@ -492,6 +492,9 @@ static void test_values(void **state)
 	assert_int_equal(flush_writes(0, 0, R_EMPTY, 1, w, 2), STORE_OK);
 	expect_text(key, ABSENT, value);
 	expect_text(empty, ABSENT, STR(""));
+	put_value(0, 1, 2, key, ABSENT);
+	expect_text(key, ABSENT, ABSENT);
+	expect_text(empty, ABSENT, STR(""));
 }
 
 /* More arguments than Lua's stack takes in one unpack, and a large value. */

@@ -29,7 +29,7 @@ TOOLS = Path(os.environ.get("TALLY_TEST_CHART") or roots().parent / "chart")
 KUBERNETES = "1.33"
 BASE = ["--set", "dashboard.tokenSecret=page"]
 ALL = [*BASE, "--set", "autoscaling.enabled=true,serviceMonitor.enabled=true",
-       "--set", "prometheusRule.enabled=true,grafana.enabled=true",
+       "--set", "prometheusRule.enabled=true,grafana.enabled=true,archive.enabled=true",
        "--set-json", 'config={"topic.prefix": "acme.", "kafka.message.max.bytes": 2000000}',
        "--set", "secretFiles[0].option=redis.password.file,secretFiles[0].secret=2026",
        "--set", "secretFiles[0].key=redis",
@@ -130,6 +130,9 @@ def test() -> None:
     for kind in ("ScaledObject/shop-orders", "ServiceMonitor/shop", "PrometheusRule/shop",
                  "ConfigMap/shop-boards"):
         must(kind in full, f"there is no {kind}")
+    nightly = pod(full["CronJob/shop-archive"]["spec"]["jobTemplate"])["containers"][0]["command"]
+    must(nightly == ["tallyctl", "archive", "--older-than", "400d"], f"at night runs {nightly}")
+    must("CronJob/shop-archive" not in plain, "orders are archived unasked")
     rule = full["PrometheusRule/shop"]["spec"]["groups"][0]["rules"][0]
     must('"https://wiki.example/tallyworks" }}/RUNBOOK.md' in rule["annotations"]["runbook_url"],
          f"the runbook: {rule}")
