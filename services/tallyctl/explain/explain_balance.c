@@ -123,8 +123,9 @@ static void posting_text(const struct statement *s, const struct posting *p, int
 	                                 STR_ARG(number_of(s, p->amount)));
 	int width = s->kind == BALANCE_STOCK ? 7 : 15;
 
-	buf_printf(out, "  %.*s %*s %*s  ", STR_ARG(time_text(&h->here, s->memory, p->time_ms)),
-	           width, p == &s->count ? "" : change.ptr, width, number_of(s, after).ptr);
+	buf_printf(out, "  %.*s %*.*s %*.*s  ", STR_ARG(time_text(&h->here, s->memory, p->time_ms)),
+	           width, STR_ARG(p == &s->count ? STR("") : change), width,
+	           STR_ARG(number_of(s, after)));
 	if (p->order_id.ptr)
 		buf_printf(out, "order %.*s", STR_ARG(p->order_id));
 	else

@@ -285,7 +285,7 @@ static void finish_row(struct table_state *t, const struct row_reading *r)
 		tell_empty(t, r);
 	if (!json_object_get(r->head, "kind"))
 		json_object_set_new(r->head, "kind", json_string(t->header.kind->word));
-	if (json_object_size(r->item)) {
+	if (t->header.items && json_object_size(r->item)) {
 		check_year(t, r);
 		take_item(t, r, where);
 	} else {

@@ -69,7 +69,7 @@ static bool is_shortened(struct str text)
 	struct decimal number;
 	int64_t zeros;
 
-	return at < text.len && at > 0 && str_starts(str_from(text, at + 1), STR("+")) &&
+	return at + 1 < text.len && at > 0 && text.ptr[at + 1] == '+' &&
 	       str_to_i64(str_from(text, at + 2), &zeros) &&
 	       decimal_parse(str_of(text.ptr, at), false, &number) != DECIMAL_NONE;
 }
