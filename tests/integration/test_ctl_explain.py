@@ -555,7 +555,7 @@ def test() -> None:
         for name, worker in workers.items():
             stage.say(f"{name}: {worker['events']} events, {worker['events_per_core_s']:,} a "
                       f"second and core, {worker['keys']} keys, {worker['messages']} messages")
-            must(name in ("alerts", "campaigns", "leads") or  # nothing came for them
+            must(name in ("alerts", "balances", "campaigns", "leads") or  # nothing came for them
                  (worker["events_per_core_s"] > LEAST_A_CORE and worker["keys"]), f"{worker}")
         must_explain(stage, place, work)
         orders = sorted(work.expected().orders)
