@@ -15,7 +15,7 @@ from .redis import Redis, RedisError
 from .servers import RedisServer
 
 SLOTS = 16384
-WAIT_S = 180
+WAIT_S = 90
 TAG = re.compile(r"\{[a-z]+:\d+\}")
 # A failover is ordered by the tests, so that a busy machine causes none.
 CONF = """cluster-enabled yes
@@ -62,6 +62,15 @@ class Node(RedisServer):
     def __call__(self, *words: Any) -> Any:
         with Redis(self.url) as redis:
             return redis.command(*words)
+
+    def is_asked(self, *words: object) -> None:
+        """Returns when it has run a command that begins so."""
+        wanted, deadline = " ".join(f'"{word}"' for word in words), time.monotonic() + WAIT_S
+        with Redis(self.url, WAIT_S) as redis:
+            redis.command("MONITOR")
+            while wanted not in redis.answer():
+                if time.monotonic() > deadline:
+                    raise RuntimeError(f"Redis Cluster: nobody asks {wanted}")
 
     def follows(self, master: Node) -> bool:
         return bool(self("ROLE")[:4] == ["slave", "127.0.0.1", master.port, "connected"])
@@ -149,11 +158,14 @@ class RedisCluster:
         master("CLIENT", "KILL", "TYPE", "replica")
         return replica
 
-    def fail_over(self, master: Node, replica: Node) -> None:
-        """The master dies, the replica takes over, and the master comes back as its replica."""
+    def fail_over(self, master: Node, replica: Node, meanwhile: Move | None = None) -> None:
+        """The master dies, the replica takes over, a move that broke off is given up, and the
+        master comes back as a replica."""
         master.kill()
         replica("CONFIG", "SET", "masterauth", "")
         replica("CLUSTER", "FAILOVER", "TAKEOVER")
+        if meanwhile:
+            meanwhile.give_up()
         self.agree()
         master.start()
         wait_for(lambda: master.follows(replica), "the former master follows")
