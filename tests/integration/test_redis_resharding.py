@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The ladder job on a Redis Cluster of six nodes, while slots move and masters die.
+"""The ladder job on a Redis Cluster of six nodes and a new one, while slots move and masters die.
 
 Each scene has a shard of its own, and says whether that may be rebuilt. A master that dies has a
 replica which lacks its last writes. In the end all is as the oracle says, and no output came twice.
@@ -17,13 +17,13 @@ from rig import Place
 from rig.redis_cluster import Move, Node, RedisCluster, slot_of
 from rig.stage import Stage, main, must
 from rig.workers import Fleet, tallyctl
+from test_dashboard import Dashboard
 
 EVENTS, RATE = ladders.size(12000, 100)
 WAIT_S = 60 * ladders.PATIENCE
 FEWEST_KEYS = 20  # of a shard that is to lose some
 TRY_AGAIN = 75
 TORN = re.compile(r"event=slot_torn .*topic=(\w+) partition=(\d+) ")
-# A process that does not look for so long takes a move for one whose beginning it missed.
 SETTINGS = {**ladders.SOON, "session.timeout.ms": "10000"}
 
 
@@ -77,19 +77,31 @@ class Shard:
 
 
 class Scenes:
-    def __init__(self, place: Place, cluster: RedisCluster, fleet: Fleet) -> None:
-        self.place, self.cluster, self.fleet = place, cluster, fleet
+    def __init__(self, place: Place, cluster: RedisCluster, fleet: Fleet,
+                 dashboard: Dashboard) -> None:
+        self.place, self.cluster, self.fleet, self.dashboard = place, cluster, fleet, dashboard
+
+    def play(self, stage: Stage, *scenes: Callable[[], None]) -> None:
+        """The dashboard finds all shards again after each."""
+        for scene in scenes:
+            scene()
+            ctl.eventually(lambda: self.dashboard.get("/api/v1/freshness")[0] == 200,
+                           f"no page after {scene.__name__}", WAIT_S)
+            stage.say(scene.__name__.replace("_", " "))
 
     def slots_move(self) -> None:
         """Other shards go on meanwhile, single keys can be read, and nothing is rebuilt."""
         shard, other = Shard(self, "orders", 0), Shard(self, "orders", 1)
-        move = shard.half_moved()
+        move = shard.half_moved(self.cluster.nodes[-1])  # which has no slot yet
         shard.waits()
+        shard.is_counted(move)
         other.goes_on()
         gone = move.target("CLUSTER", "GETKEYSINSLOT", shard.slot, 1000)
         order = next(key for key in gone if "}order:" in key).split("}order:")[1]
         found = ctl.answer(self.place, "key", "order", order, "--redis")["keys"][0]
         must(found["key"] in gone and order in found["value"], f"a key that has moved: {found}")
+        ctl.eventually(lambda: self.dashboard.get(f"/api/v1/orders/{order}")[0] == 200,
+                       "no page of an order that has moved", WAIT_S)
         done = tallyctl(self.place, "verify", check=False)
         must(done.returncode == TRY_AGAIN and "is moving" in done.stderr, f"verify: {done}")
         move.finish()
@@ -99,6 +111,16 @@ class Scenes:
             one.goes_on()
         Move(self.cluster, slot_of(f"{self.place.redis_prefix}store")).finish()
         must(not TORN.search(shard.logs()), "a shard was rebuilt after a move that lost nothing")
+
+    def master_without_replica_is_down(self) -> None:
+        shard, other = Shard(self, "orders", 0), Shard(self, "orders", 7)
+        master = shard.master()
+        master.kill()
+        for _ in range(3):
+            other.goes_on()
+        master.start()
+        self.cluster.agree()
+        shard.goes_on()
 
     def master_dies(self) -> None:
         """R goes back with the values."""
@@ -160,28 +182,25 @@ class Scenes:
         shard.wait(shard.is_torn, "is not rebuilt, although it lost keys")
 
 
-def play(stage: Stage, *scenes: Callable[[], None]) -> None:
-    for scene in scenes:
-        scene()
-        stage.say(scene.__name__.replace("_", " "))
-
-
 # contract: cluster.resharding
 def test() -> None:
     with Stage("resharding") as stage, \
-            RedisCluster(stage.folder / "cluster", replicas=True) as cluster:
+            RedisCluster(stage.folder / "cluster", replicas=True, empty=1) as cluster:
         work = ladders.Ladder(EVENTS)
         place = replace(stage.place(), redis_url=cluster.url, redis_mode="cluster")
         ladders.job.prepare(place, work.people, stage.folder)
         with Fleet(place, stage.logs, settings=SETTINGS) as fleet:
-            scenes = Scenes(place, cluster, fleet)
+            dashboard = Dashboard(place, stage.logs)
+            fleet.members.append(dashboard.start())
+            scenes = Scenes(place, cluster, fleet, dashboard.ready())
             with ladders.Sending(place, work, RATE) as sending:
-                play(stage, scenes.slots_move, scenes.master_dies, scenes.owner_dies_in_a_move,
-                     scenes.receiver_of_a_busy_shard_dies)
+                scenes.play(stage, scenes.slots_move, scenes.master_without_replica_is_down,
+                            scenes.master_dies, scenes.owner_dies_in_a_move,
+                            scenes.receiver_of_a_busy_shard_dies)
                 sending.finish()
             fleet.settle(ladders.SETTLE_S)
-            play(stage, scenes.receiver_of_a_quiet_shard_dies, scenes.receiver_dies_after_a_move,
-                 scenes.worker_is_replaced_in_a_move)
+            scenes.play(stage, scenes.receiver_of_a_quiet_shard_dies,
+                        scenes.receiver_dies_after_a_move, scenes.worker_is_replaced_in_a_move)
             fleet.settle(ladders.SETTLE_S)
             tallyctl(place, "verify", timeout_s=ladders.SETTLE_S)
         ladders.must_be_exact(stage, place, work, "after all that")

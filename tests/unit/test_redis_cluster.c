@@ -77,7 +77,9 @@ static void only_the_first_braces_are_a_tag(void **state)
 
 static enum rc_code check(const char *url, const char *prefix)
 {
-	struct redis_options options = { .url = url, .cluster = true, .prefix = str_from_c(prefix) };
+	struct redis_options options = { .url = url,
+		                         .cluster = true,
+		                         .prefix = str_from_c(prefix) };
 
 	return redis_options_check(&options).code;
 }

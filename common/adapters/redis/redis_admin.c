@@ -280,7 +280,7 @@ struct rc redis_admin_scan_names(struct redis_admin *admin, struct str beginning
 	TRY(scan_all(admin, beginning, each, self));
 	TRY(read_layout(admin, &after));
 	if (before != after)
-		return rc_fail(RC_TRY_AGAIN, "Redis: shards changed their master while keys were "
+		return rc_fail(RC_TRY_AGAIN, "Redis: slots changed their master while keys were "
 		                             "listed: run it again");
 	return OK;
 }

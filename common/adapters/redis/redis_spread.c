@@ -250,7 +250,8 @@ static void keep_ours(const struct redis_spread *spread, const struct redis_conn
 		struct str whole = str_of(key->str, key->len);
 		struct str name = redis_without_tag(str_from(whole, spread->prefix.len));
 
-		if (!str_starts(whole, spread->prefix) || !str_starts(name, beginning) ||
+		if (!whole.ptr || !str_starts(whole, spread->prefix) ||
+		    !str_starts(name, beginning) ||
 		    spread->nodes->owners[redis_slot(whole)] != master)
 			continue;
 		memmove(key->str + spread->prefix.len, name.ptr, name.len + 1);
@@ -289,6 +290,11 @@ static struct rc scan(struct redis_spread *spread, const struct redis_errand *er
 	return OK;
 }
 
+static uint64_t with_master(uint64_t layout, const struct redis_connection *master)
+{
+	return hash64_with(layout + (uint64_t)master->port, str_from_c(master->host));
+}
+
 static struct rc add_to_layout(struct redis_spread *spread, struct redis_place place,
                                struct arena *arena, uint64_t *layout)
 {
@@ -313,7 +319,7 @@ static struct rc add_to_layout(struct redis_spread *spread, struct redis_place p
 		               redis_slot(key), place.worker->topic, (int)place.partition);
 	if (reply->type == REDIS_REPLY_ERROR)
 		return rc_fail(RC_UNAVAILABLE, "Redis: %s", reply->str);
-	*layout = hash64_with(*layout + (uint64_t)master->port, str_from_c(master->host));
+	*layout = with_master(*layout, master);
 	return OK;
 }
 
@@ -321,6 +327,8 @@ struct rc redis_spread_layout(struct redis_spread *spread, struct arena *arena, 
 {
 	begin(spread);
 	*out = 0;
+	spread->nodes->stale = true;
+	TRY(redis_nodes_map(spread->nodes));
 	for (const struct worker *const *worker = workers; *worker; worker++) {
 		int32_t partitions = 0;
 
@@ -328,6 +336,8 @@ struct rc redis_spread_layout(struct redis_spread *spread, struct arena *arena, 
 		for (int32_t p = 0; p < partitions; p++)
 			TRY(add_to_layout(spread, (struct redis_place){ *worker, p }, arena, out));
 	}
+	for (unsigned i = 0; i < spread->nodes->owning; i++)
+		*out = with_master(*out, spread->nodes->all[i]);
 	return OK;
 }
 

@@ -30,7 +30,8 @@ struct rc redis_spread_run(struct redis_spread *, const struct redis_errand *, u
 /* The whole name; "*" stands for the partition of a key that comes in parts, or is not known. */
 struct rc redis_spread_name(struct redis_spread *, struct str name, struct arena *,
                             struct str *out);
-/* A number that changes when a shard gets another master. RC_TRY_AGAIN: a shard's slot is moving. */
+/* A number that changes when a shard gets another master, or the masters another order.
+ * RC_TRY_AGAIN: a shard's slot is moving. */
 struct rc redis_spread_layout(struct redis_spread *, struct arena *, uint64_t *out);
 
 #endif
