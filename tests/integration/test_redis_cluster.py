@@ -32,6 +32,7 @@ SETTINGS = {**ctl.SOON, "session.timeout.ms": "10000"}
 OWN = ("meta:", "asof:", "store")  # they say how a Redis got there
 # Routes that stream, write, or tell of Kafka or the dashboard itself.
 NOT_OF_REDIS = re.compile(r"/(stream|redrive|signals|refusals|health)\b")
+OF_THE_PROCESSES = re.compile(r"/shards .*/(owner|passed)\b")
 KINDS = dict(re.findall(r'\{ "(\{\w+\})", "([a-z ]+)" \}',
                         (ROOT / "services" / "dashboard" / "route.c").read_text(encoding="utf-8")))
 MORE = [{"kind": "contest", "contest_id": "best", "measure": "collected", "entrants": "payees",
@@ -185,7 +186,7 @@ def pages(dashboard: Dashboard, keys: Content) -> Content:
         for path, (status, body) in answers.items():
             found.update(leaves(f"{path} {status} ", json.loads(body)))
     must(not silent, f"no page: {silent}")
-    return found
+    return {at: value for at, value in found.items() if not OF_THE_PROCESSES.search(at)}
 
 
 def answers(place: Place, keys: Content) -> Content:

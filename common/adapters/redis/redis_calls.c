@@ -78,9 +78,9 @@ static struct rc exchange(struct redis_nodes *nodes, struct redis_call *calls, s
 	for (unsigned i = 0; i < nodes->count; i++)
 		if (nodes->all[i]->context)
 			TRY(redis_connection_send(nodes->all[i]));
-	for (struct redis_call *call = calls; call < calls + count; call++)
-		if (!call->answer)
-			TRY(redis_call_receive(call, call->node, arena));
+	for (size_t i = 0; i < count; i++)
+		if (!calls[i].answer)
+			TRY(redis_call_receive(&calls[i], calls[i].node, arena));
 	return OK;
 }
 
@@ -99,7 +99,8 @@ static struct rc redirect(struct redis_nodes *nodes, struct redis_call *calls, s
 	struct redis_connection *adviser = NULL;
 
 	*left = NULL;
-	for (struct redis_call *call = calls; call < calls + count; call++) {
+	for (size_t i = 0; i < count; i++) {
+		struct redis_call *call = &calls[i];
 		bool moved = redis_is_error(call->answer, STR("MOVED "));
 		bool asked = redis_is_error(call->answer, STR("ASK "));
 
