@@ -201,6 +201,8 @@ def test() -> None:
             fleet.settle(ladders.SETTLE_S)
             scenes.play(stage, scenes.receiver_of_a_quiet_shard_dies,
                         scenes.receiver_dies_after_a_move, scenes.worker_is_replaced_in_a_move)
+        # The last failover may make those processes rebuild a shard once more, some seconds later.
+        with Fleet(place, stage.logs, settings=SETTINGS) as fleet:
             fleet.settle(ladders.SETTLE_S)
             tallyctl(place, "verify", timeout_s=ladders.SETTLE_S)
         ladders.must_be_exact(stage, place, work, "after all that")

@@ -60,7 +60,7 @@ const char *guard_judge(const struct guard *guard, struct sighting seen)
 	if (!remembers(guard, seen) || (!guard->moving && seen.server == guard->server))
 		return NULL;
 	if (guard->doubt)
-		return "the slot moved, and how many keys it had is not known";
+		return "the slot moved, and it is not known whether it kept all its keys";
 	return seen.keys < guard->kept_keys ? "the slot has fewer keys than before it moved" : NULL;
 }
 
