@@ -299,7 +299,9 @@ static void print_redis(struct buf *out)
 	buf_put_lit(out, "# Redis keys\n\n" GENERATED("redis"));
 	buf_put_lit(
 		out,
-		"Every key starts with `redis.prefix` (`tally:`). Each key, hash field or set "
+		"Every key starts with `redis.prefix` (`tally:`), in a "
+		"[Redis Cluster](REDIS-CLUSTER.md#finding-a-key) followed by its shard's hash tag. "
+		"Each key, hash field or set "
 		"member is written by one shard, always as an absolute value, so every value read "
 		"was correct at some moment; `asof:` says when. Nothing expires: "
 		"workers read these keys, and Redis must run with `maxmemory-policy noeviction`. "
