@@ -29,7 +29,7 @@ OPEN_LONG = {"session.timeout.ms": "4000", "transaction.timeout.ms": "20000"}
 HELD_S = 2.0
 REPAIRED = ("orders", "commissions")
 INPUTS = {"orders": "orders", "commissions": "credits", "scoreboard": "measures",
-          "alerts": "signals", "leads": "leads", "campaigns": "campaigns"}
+          "alerts": "signals", "leads": "leads", "campaigns": "campaigns", "balances": "balances"}
 OUTPUTS = ("credits", "measures", "commissions", "orders.dlq", "credits.dlq")
 
 
