@@ -18,13 +18,13 @@
 static struct verdict check_alone(const struct event *);
 
 static const struct input inputs[] = {
-	{ "campaign.drafted", &campaign_drafted_type, reads_campaign, on_drafted },
-	{ "campaign.submitted", &campaign_submitted_type, reads_campaign, on_submitted },
-	{ "campaign.approved", &campaign_approved_type, reads_campaign, on_approved },
-	{ "campaign.rejected", &campaign_rejected_type, reads_campaign, on_rejected },
-	{ "campaign.started", &campaign_started_type, reads_campaign, on_started },
-	{ "campaign.paused", &campaign_paused_type, reads_campaign, on_paused },
-	{ "campaign.ended", &campaign_ended_type, reads_campaign, on_ended },
+	{ "campaign.drafted", &campaign_drafted_type, reads_campaign, on_life },
+	{ "campaign.submitted", &campaign_submitted_type, reads_campaign, on_life },
+	{ "campaign.approved", &campaign_approved_type, reads_campaign, on_life },
+	{ "campaign.rejected", &campaign_rejected_type, reads_campaign, on_life },
+	{ "campaign.started", &campaign_started_type, reads_campaign, on_life },
+	{ "campaign.paused", &campaign_paused_type, reads_campaign, on_life },
+	{ "campaign.ended", &campaign_ended_type, reads_campaign, on_life },
 	{ "contact.requested", &contact_requested_type, reads_request, on_requested },
 	{ "cost.booked", &cost_booked_type, reads_cost, on_booked },
 	{ 0 },

@@ -21,7 +21,7 @@ extern const struct output campaigns_requests;
 
 /* The life of a campaign (life.c): entity 0 is the campaign. */
 reads_fn reads_campaign;
-fold_fn on_drafted, on_submitted, on_approved, on_rejected, on_started, on_paused, on_ended;
+fold_fn on_life;
 /* Rules that need no state. */
 struct verdict check_life(const struct event *);
 

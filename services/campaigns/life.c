@@ -5,6 +5,7 @@
  * Source of the rules: docs/contract/campaigns.md, "Campaigns".
  */
 #include "common/base/limits.h"
+#include "common/base/must.h"
 #include "common/runtime/ids.h"
 #include "services/campaigns/campaigns.h"
 
@@ -44,46 +45,6 @@ struct verdict check_life(const struct event *event)
 	return verdict;
 }
 
-/* Absent: there is no campaign yet. */
-static bool is_any_of(struct str status, const char *const *statuses)
-{
-	for (; *statuses; statuses++)
-		if (status.ptr ? str_eq_c(status, *statuses) : **statuses == '\0')
-			return true;
-	return false;
-}
-
-#define NOT_YET "" /* before its first draft */
-
-/* May the event happen now? Then it is known from now on. */
-static struct verdict begin(const struct event *event, struct view *view, const char *const *before)
-{
-	struct verdict verdict = check_life(event);
-	struct campaign *campaign;
-
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
-	campaign = view_at(view, 0);
-	verdict = ids_check(&campaign->internal.ids, event->identity, event->content);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
-	if (!is_any_of(campaign->status, before))
-		return REJECT(REASON_WRONG_STATE, "/data/campaign_id");
-	ids_add_latest(view, &campaign->internal.ids, (int64_t)event->identity,
-	               (int64_t)event->content, LIMIT_CAMPAIGN_EVENTS);
-	return APPLY;
-}
-#define BEGIN(event, view, ...) begin((event), (view), (const char *const[]){ __VA_ARGS__, NULL })
-
-static struct verdict reach(const struct event *event, struct view *view, struct str status)
-{
-	struct campaign *campaign = view_at(view, 0);
-
-	campaign->status = status;
-	campaign->since_ms = event->time_ms;
-	return APPLY;
-}
-
 /* ---- the draft --------------------------------------------------------------- */
 
 static void keep_ids(struct view *view, struct str_list *list, const struct str_list *ids)
@@ -94,8 +55,9 @@ static void keep_ids(struct view *view, struct str_list *list, const struct str_
 }
 
 /* It takes the place of the draft before; who rejected that stays until this one is submitted. */
-static void keep_draft(struct view *view, const struct campaign_drafted *drafted)
+static void take_draft(const struct event *event, struct view *view)
 {
+	const struct campaign_drafted *drafted = event->data;
 	struct campaign *campaign = view_at(view, 0);
 	struct str approval = drafted->approval.ptr ? drafted->approval : STR("province");
 
@@ -119,35 +81,16 @@ static void keep_draft(struct view *view, const struct campaign_drafted *drafted
 	campaign->selection = view_keep(view, 0, drafted->selection);
 }
 
-struct verdict on_drafted(const struct event *event, struct view *view, const struct reference *ref,
-                          struct effects *out)
-{
-	struct verdict verdict = BEGIN(event, view, NOT_YET, "draft", "rejected");
-
-	(void)ref;
-	(void)out;
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
-	keep_draft(view, event->data);
-	return reach(event, view, STR("draft"));
-}
-
 /* ---- approval ---------------------------------------------------------------- */
 
-struct verdict on_submitted(const struct event *event, struct view *view,
-                            const struct reference *ref, struct effects *out)
+static void take_submission(const struct event *event, struct view *view)
 {
-	struct verdict verdict = BEGIN(event, view, "draft");
-	struct campaign *campaign;
+	struct campaign *campaign = view_at(view, 0);
 
-	(void)ref;
-	(void)out;
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
-	campaign = view_at(view, 0);
+	(void)event;
 	campaign->approvals = (struct campaign_approval_list){ 0 };
-	return reach(event, view,
-	             str_eq(campaign->approval, STR("none")) ? STR("approved") : STR("submitted"));
+	if (str_eq(campaign->approval, STR("none")))
+		campaign->status = STR("approved");
 }
 
 static void keep_approval(const struct event *event, struct view *view, struct str level,
@@ -163,69 +106,93 @@ static void keep_approval(const struct event *event, struct view *view, struct s
 	approval->reason = view_keep(view, 0, reason);
 }
 
+static bool is_approval_of_city(const struct event *event)
+{
+	return str_eq(event->type, STR("campaign.approved")) &&
+	       str_eq(((const struct campaign_approved *)event->data)->level, STR("city"));
+}
+
 /* A city's word can be the last one; a province's always is. */
-struct verdict on_approved(const struct event *event, struct view *view,
-                           const struct reference *ref, struct effects *out)
+static void take_approval(const struct event *event, struct view *view)
 {
 	const struct campaign_approved *data = event->data;
-	bool by_city = str_eq(data->level, STR("city"));
-	struct verdict verdict = by_city ? BEGIN(event, view, "submitted")
-	                                 : BEGIN(event, view, "submitted", "city_approved");
-	const struct campaign *campaign;
+	struct campaign *campaign = view_at(view, 0);
 
-	(void)ref;
-	(void)out;
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
 	keep_approval(event, view, data->level, data->approver_id, data->reason, true);
-	campaign = view_at(view, 0);
-	return reach(event, view,
-	             by_city && str_eq(campaign->approval, STR("province")) ? STR("city_approved")
-	                                                                    : STR("approved"));
+	if (is_approval_of_city(event) && str_eq(campaign->approval, STR("province")))
+		campaign->status = STR("city_approved");
 }
 
-struct verdict on_rejected(const struct event *event, struct view *view,
-                           const struct reference *ref, struct effects *out)
+static void take_rejection(const struct event *event, struct view *view)
 {
 	const struct campaign_rejected *data = event->data;
-	struct verdict verdict = BEGIN(event, view, "submitted", "city_approved");
+
+	keep_approval(event, view, data->level, data->approver_id, data->reason, false);
+}
+
+/* ---- from one status to the next --------------------------------------------- */
+
+#define NOT_YET "" /* before its first draft */
+
+static const struct transition {
+	const char *type;
+	const char *before[4]; /* the statuses in which it may happen */
+	const char *after;
+	/* What else changes; it may lead to another status. NULL: nothing does. */
+	void (*take)(const struct event *, struct view *);
+} transitions[] = {
+	{ "campaign.drafted", { NOT_YET, "draft", "rejected" }, "draft", take_draft },
+	{ "campaign.submitted", { "draft" }, "submitted", take_submission },
+	{ "campaign.approved", { "submitted", "city_approved" }, "approved", take_approval },
+	{ "campaign.rejected", { "submitted", "city_approved" }, "rejected", take_rejection },
+	{ "campaign.started", { "approved", "paused" }, "running", NULL },
+	{ "campaign.paused", { "running" }, "paused", NULL },
+	{ "campaign.ended", { "approved", "running", "paused" }, "ended", NULL },
+};
+
+static const struct transition *transition_of(struct str type)
+{
+	size_t i = 0;
+
+	while (!str_eq_c(type, transitions[i].type))
+		must(++i < sizeof(transitions) / sizeof(transitions[0]));
+	return &transitions[i];
+}
+
+/* A city approves only once. */
+static bool may_happen(const struct transition *transition, const struct event *event,
+                       struct str status)
+{
+	if (is_approval_of_city(event))
+		return str_eq(status, STR("submitted"));
+	for (const char *const *before = transition->before; *before; before++)
+		if (str_eq_c(status, *before))
+			return true;
+	return false;
+}
+
+struct verdict on_life(const struct event *event, struct view *view, const struct reference *ref,
+                       struct effects *out)
+{
+	const struct transition *transition = transition_of(event->type);
+	struct verdict verdict = check_life(event);
+	struct campaign *campaign;
 
 	(void)ref;
 	(void)out;
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
-	keep_approval(event, view, data->level, data->approver_id, data->reason, false);
-	return reach(event, view, STR("rejected"));
-}
-
-/* ---- while it runs ----------------------------------------------------------- */
-
-struct verdict on_started(const struct event *event, struct view *view, const struct reference *ref,
-                          struct effects *out)
-{
-	struct verdict verdict = BEGIN(event, view, "approved", "paused");
-
-	(void)ref;
-	(void)out;
-	return verdict.kind == VERDICT_APPLY ? reach(event, view, STR("running")) : verdict;
-}
-
-struct verdict on_paused(const struct event *event, struct view *view, const struct reference *ref,
-                         struct effects *out)
-{
-	struct verdict verdict = BEGIN(event, view, "running");
-
-	(void)ref;
-	(void)out;
-	return verdict.kind == VERDICT_APPLY ? reach(event, view, STR("paused")) : verdict;
-}
-
-struct verdict on_ended(const struct event *event, struct view *view, const struct reference *ref,
-                        struct effects *out)
-{
-	struct verdict verdict = BEGIN(event, view, "approved", "running", "paused");
-
-	(void)ref;
-	(void)out;
-	return verdict.kind == VERDICT_APPLY ? reach(event, view, STR("ended")) : verdict;
+	campaign = view_at(view, 0);
+	verdict = ids_check(&campaign->internal.ids, event->identity, event->content);
+	if (verdict.kind != VERDICT_APPLY)
+		return verdict;
+	if (!may_happen(transition, event, campaign->status))
+		return REJECT(REASON_WRONG_STATE, "/data/campaign_id");
+	ids_add_latest(view, &campaign->internal.ids, (int64_t)event->identity,
+	               (int64_t)event->content, LIMIT_CAMPAIGN_EVENTS);
+	campaign->status = str_from_c(transition->after);
+	campaign->since_ms = event->time_ms;
+	if (transition->take)
+		transition->take(event, view);
+	return APPLY;
 }
