@@ -12,17 +12,7 @@ const struct output suppressed_output = {
 	.data = &contact_suppressed_type,
 };
 
-const struct output figures_output = {
-	.topic = "measures",
-	.key = "<kind>:<id>",
-	.type = "measure",
-	.understood_since = 2,
-	.form = OUTPUT_SUMMED,
-	.data = &measure_type,
-	.row_hash = measure_hash,
-	.row_same = measure_same,
-	.row_add = measure_add,
-};
+const struct output figures_output = { MEASURES_OUTPUT, .understood_since = 2 };
 
 static void put(void *out, struct str key, const struct measure *row)
 {

@@ -23,6 +23,16 @@ struct str owner_before_colon(struct str id);
 /* view_keep() for each text that a record in the entity has itself, not in its lists. */
 void view_keep_texts(struct view *, unsigned n, const struct record_type *, void *record);
 
+/* ---- the fields of outputs that several workers have; each adds since when ---- */
+
+#define MEASURES_OUTPUT                                                                      \
+	.topic = "measures", .key = "<kind>:<id>", .type = "measure", .form = OUTPUT_SUMMED, \
+	.data = &measure_type, .row_hash = measure_hash, .row_same = measure_same,           \
+	.row_add = measure_add
+#define SIGNALS_OUTPUT                                                                  \
+	.topic = "signals", .key = "alert_key", .type = "signal", .form = OUTPUT_BLOCK, \
+	.data = &signal_type
+
 /* ---- lists of records that are kept in order, in place ---- */
 
 typedef int list_cmp(const void *a, const void *b);

@@ -43,26 +43,9 @@ static const struct entity balance_entity = {
 	.due_ms = due_ms,
 };
 
-const struct output balances_signals = {
-	.topic = "signals",
-	.key = "alert_key",
-	.type = "signal",
-	.form = OUTPUT_BLOCK,
-	.data = &signal_type,
-	.understood_since = 2,
-};
+const struct output balances_signals = { SIGNALS_OUTPUT, .understood_since = 2 };
 
-const struct output balances_measures = {
-	.topic = "measures",
-	.key = "<kind>:<id>",
-	.type = "measure",
-	.form = OUTPUT_SUMMED,
-	.data = &measure_type,
-	.row_hash = measure_hash,
-	.row_same = measure_same,
-	.row_add = measure_add,
-	.understood_since = 3,
-};
+const struct output balances_measures = { MEASURES_OUTPUT, .understood_since = 3 };
 
 static const struct redis_key keys[] = {
 	{ "cover:stock", "sorted set",

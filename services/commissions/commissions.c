@@ -102,16 +102,7 @@ const struct output commissions_statements = {
 	.since = 2,
 };
 
-const struct output commissions_measures = {
-	.topic = "measures",
-	.key = "<kind>:<id>",
-	.type = "measure",
-	.form = OUTPUT_SUMMED,
-	.data = &measure_type,
-	.row_hash = measure_hash,
-	.row_same = measure_same,
-	.row_add = measure_add,
-};
+const struct output commissions_measures = { MEASURES_OUTPUT };
 
 static const struct redis_key keys[] = {
 	{ "lines:<payee>:<month>", "hash",

@@ -100,13 +100,7 @@ const struct output leads_activities = {
 	.data = &activity_type,
 };
 
-const struct output leads_signals = {
-	.topic = "signals",
-	.key = "alert_key",
-	.type = "signal",
-	.form = OUTPUT_BLOCK,
-	.data = &signal_type,
-};
+const struct output leads_signals = { SIGNALS_OUTPUT };
 
 const struct output leads_rulings = {
 	.topic = "rulings",

@@ -2,17 +2,9 @@
 #include "services/orders/figures.h"
 
 #include "common/domain/payee.h"
+#include "services/fold.h"
 
-const struct output orders_measures = {
-	.topic = "measures",
-	.key = "<kind>:<id>",
-	.type = "measure",
-	.form = OUTPUT_SUMMED,
-	.data = &measure_type,
-	.row_hash = measure_hash,
-	.row_same = measure_same,
-	.row_add = measure_add,
-};
+const struct output orders_measures = { MEASURES_OUTPUT };
 
 static void put_measure(void *out, struct str key, const struct measure *row)
 {

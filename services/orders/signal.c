@@ -2,15 +2,9 @@
 #include "services/orders/signal.h"
 
 #include "common/domain/alert_key.h"
+#include "services/fold.h"
 
-const struct output orders_signals = {
-	.topic = "signals",
-	.key = "alert_key",
-	.type = "signal",
-	.form = OUTPUT_BLOCK,
-	.data = &signal_type,
-	.since = ORDERS_CORRECTIONS,
-};
+const struct output orders_signals = { SIGNALS_OUTPUT, .since = ORDERS_CORRECTIONS };
 
 void signal_raise(const struct folding *f, const struct held *cause, struct signal signal)
 {

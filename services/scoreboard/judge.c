@@ -2,6 +2,7 @@
 #include "services/scoreboard/judge.h"
 
 #include "common/base/limits.h"
+#include "services/fold.h"
 #include "services/scoreboard/judgement.h"
 
 #define QUARTER_MS INT64_C(900000)
@@ -26,14 +27,7 @@ const struct entity judge_entity = {
 	.due_ms = due_ms,
 };
 
-const struct output judge_signals = {
-	.topic = "signals",
-	.key = "alert_key",
-	.type = "signal",
-	.form = OUTPUT_BLOCK,
-	.data = &signal_type,
-	.since = 2,
-};
+const struct output judge_signals = { SIGNALS_OUTPUT, .since = 2 };
 
 unsigned judge_periods(const struct reference *ref, struct str kind, struct str id, int64_t at_ms)
 {
