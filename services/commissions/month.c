@@ -5,6 +5,7 @@
  */
 #include "common/domain/money.h"
 #include "services/commissions/paying.h"
+#include "services/fold.h"
 
 /* ---- which months ------------------------------------------------------------ */
 
@@ -181,8 +182,5 @@ void paying_post(struct paying *p, const struct months *months, struct str compo
 	if (line->amount_minor != 0)
 		return;
 	lines = &paying_totals(p, &months->posted)->posted;
-	lines->count--;
-	memmove(line, line + 1, (size_t)(lines->items + lines->count - line) * sizeof(*line));
-	if (lines->count == 0)
-		*lines = (struct totals_posted_list){ 0 };
+	LIST_REMOVE(lines, (uint32_t)(line - lines->items));
 }

@@ -9,6 +9,7 @@
  */
 #include "common/domain/money.h"
 #include "services/commissions/paying.h"
+#include "services/fold.h"
 
 /* Plans with windows longer than a month came with logic version 3. */
 static bool has_ends(const struct reference *ref)
@@ -53,25 +54,21 @@ void reads_close(const struct event *event, struct reads *reads)
 
 /* ---- lines ------------------------------------------------------------------- */
 
-static bool line_follows(const struct statement_issued_line *a,
-                         const struct statement_issued_line *b)
+static int line_cmp(const void *one, const void *other)
 {
+	const struct statement_issued_line *a = one, *b = other;
 	int by_component = str_cmp(a->component_id, b->component_id);
 
-	return by_component ? by_component > 0 : str_cmp(a->earned_period, b->earned_period) > 0;
+	return by_component ? by_component : str_cmp(a->earned_period, b->earned_period);
 }
 
 static void add_line(struct statement_issued_line_list *lines,
                      const struct statement_issued_line *line)
 {
-	struct statement_issued_line *at = &lines->items[lines->count];
-
 	if (line->amount_minor == 0)
 		return;
-	for (; at > lines->items && line_follows(&at[-1], line); at--)
-		at[0] = at[-1];
-	*at = *line;
-	lines->count++;
+	lines->items[lines->count++] = *line;
+	LIST_SETTLE_LAST(lines, line_cmp);
 }
 
 /* What the totals have, and as the rest what the plan's rows earned in the month itself. */

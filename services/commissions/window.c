@@ -10,6 +10,7 @@
 #include "common/base/must.h"
 #include "common/base/timestamp.h"
 #include "services/commissions/paying.h"
+#include "services/fold.h"
 
 static struct totals *totals_of(const struct paying *p, const struct months *months)
 {
@@ -288,21 +289,12 @@ static void remove_empty(struct totals_window_list *windows, struct totals_windo
 {
 	struct totals_part_list *parts = &window->parts;
 
-	for (uint32_t i = parts->count; i-- > 0;) {
-		if (parts->items[i].total_minor != 0 ||
-		    (parts->count == 1 && window->due_minor != 0))
-			continue;
-		parts->count--;
-		memmove(&parts->items[i], &parts->items[i + 1],
-		        (parts->count - i) * sizeof(parts->items[0]));
-	}
-	if (parts->count > 0)
-		return;
-	windows->count--;
-	memmove(window, window + 1,
-	        (size_t)(windows->items + windows->count - window) * sizeof(*window));
-	if (windows->count == 0)
-		*windows = (struct totals_window_list){ 0 };
+	for (uint32_t i = parts->count; i-- > 0;)
+		if (parts->items[i].total_minor == 0 &&
+		    (parts->count > 1 || window->due_minor == 0))
+			LIST_REMOVE(parts, i);
+	if (parts->count == 0)
+		LIST_REMOVE(windows, (uint32_t)(window - windows->items));
 }
 
 static void change_window(struct paying *p, const struct window_change *change,

@@ -7,6 +7,7 @@
  */
 #include "common/base/limits.h"
 #include "common/base/timestamp.h"
+#include "services/fold.h"
 #include "services/leads/customer.h"
 
 #define KEPT_DAYS 120 /* after the last change */
@@ -65,13 +66,6 @@ int64_t contact_date_ms(const struct customer_contact *contact)
 	return contact->has_expires_ms ? contact->expires_ms : contact->since_ms;
 }
 
-static void drop(struct customer_contact_list *all, uint32_t index)
-{
-	all->count--;
-	memmove(&all->items[index], &all->items[index + 1],
-	        (all->count - index) * sizeof(*all->items));
-}
-
 /* The oldest that does not count makes room. */
 struct customer_contact *contact_add(const struct folding *f)
 {
@@ -79,12 +73,12 @@ struct customer_contact *contact_add(const struct folding *f)
 
 	for (uint32_t i = all->count; i-- > 0;)
 		if (f->now_ms >= forget_ms(&all->items[i]))
-			drop(all, i);
+			LIST_REMOVE(all, i);
 	for (uint32_t i = 0; all->count == LIMIT_CUSTOMER_CONTACTS; i++) {
 		if (i == all->count)
 			return NULL;
 		if (!contact_counts(&all->items[i]))
-			drop(all, i);
+			LIST_REMOVE(all, i);
 	}
 	return VIEW_PUSH(f->view, f->customer_view, all);
 }

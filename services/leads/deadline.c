@@ -8,6 +8,7 @@
  */
 #include "common/base/timestamp.h"
 #include "common/domain/worktime.h"
+#include "services/fold.h"
 #include "services/leads/prospect.h"
 #include "services/leads/versions.h"
 
@@ -51,13 +52,7 @@ static struct prospect_deadline *find(const struct subject *subject, enum step s
 
 static void drop(const struct subject *subject, struct prospect_deadline *deadline)
 {
-	struct prospect_deadline_list *list = subject->deadlines;
-	size_t behind = (size_t)(list->items + list->count - deadline) - 1;
-
-	memmove(deadline, deadline + 1, behind * sizeof(*deadline));
-	list->count--;
-	if (list->count == 0)
-		*list = (struct prospect_deadline_list){ 0 };
+	LIST_REMOVE(subject->deadlines, (uint32_t)(deadline - subject->deadlines->items));
 }
 
 /* ---- what others learn of them ----------------------------------------------- */

@@ -307,25 +307,24 @@ static struct verdict check_known(const struct folding *f, const struct event *e
 	return ids_check(&f->prospect->internal.ids, event->identity, event->content);
 }
 
-static bool comes_before(const struct held *a, const struct held *b)
+static int held_cmp(const void *one, const void *other)
 {
-	return a->time_ms != b->time_ms ? a->time_ms < b->time_ms : str_cmp(a->id, b->id) < 0;
+	const struct held *a = one, *b = other;
+
+	return a->time_ms != b->time_ms ? (a->time_ms < b->time_ms ? -1 : 1)
+	                                : str_cmp(a->id, b->id);
 }
 
 /* In the order in which they are to be applied; the 30 days run from its arrival. */
 static void let_wait(const struct folding *f, const struct event *event)
 {
 	struct held_list *held = held_of_customer(f);
-	struct held fact = held_of(event), added;
-	uint32_t at;
+	struct held fact = held_of(event);
 
 	fact.broker_time_ms = f->now_ms;
 	fact.data = held_data(input_find(inputs, event->type)->data, event->data, f->out);
 	held_add(f->view, held, &fact, event);
-	added = held->items[held->count - 1];
-	for (at = held->count - 1; at > 0 && comes_before(&added, &held->items[at - 1]); at--)
-		held->items[at] = held->items[at - 1];
-	held->items[at] = added;
+	LIST_SETTLE_LAST(held, held_cmp);
 }
 
 /* Applies one that waits, if what it needs is there. At the end of its time it is refused. */

@@ -7,6 +7,7 @@
  */
 #include "common/base/limits.h"
 #include "common/base/must.h"
+#include "services/fold.h"
 #include "services/leads/prospect.h"
 
 #define BEGINS_ALIKE(type, id_field)                                                          \
@@ -64,13 +65,9 @@ void *thing_add(const struct folding *f, struct list *list, size_t size, struct 
 	char *replaced = thing_replaced(list, size);
 	struct thing *thing;
 
-	if (replaced) {
-		size_t behind =
-			(size_t)((char *)list->items + list->count * size - replaced) - size;
-
-		memmove(replaced, replaced + size, behind);
-		list->count--;
-	}
+	if (replaced)
+		list_remove(list, size,
+		            (uint32_t)((size_t)(replaced - (char *)list->items) / size));
 	must(list->count < LIMIT_CUSTOMER_THINGS);
 	thing = view_push(f->view, 0, list, size);
 	thing->id = prospect_keep(f, id);

@@ -5,6 +5,7 @@
  * Source of the rules: docs/contract/leads.md, "Visits"; docs/contract/alerts.md, "Alerts".
  */
 #include "common/base/limits.h"
+#include "services/fold.h"
 #include "services/leads/prospect.h"
 
 static struct prospect_visit *find(const struct folding *f, struct str visit_id)
@@ -140,7 +141,7 @@ static void make_room(const struct folding *f)
 	if (!replaced || !replaced->internal.has_counted)
 		return;
 	if (days->count == LIMIT_CUSTOMER_THINGS)
-		memmove(days->items, days->items + 1, --days->count * sizeof(*days->items));
+		LIST_REMOVE(days, 0);
 	*VIEW_PUSH(f->view, 0, days) = replaced->internal.counted.day;
 }
 
