@@ -63,10 +63,7 @@ static void remember_owner(const struct folding *f, struct prospect_lead *lead, 
 {
 	struct str_list *had = &lead->internal.had;
 
-	for (uint32_t i = 0; i < had->count; i++)
-		if (str_eq(had->items[i], payee_id))
-			return;
-	if (had->count < LIMIT_LEAD_OWNERS)
+	if (!str_list_has(had, payee_id) && had->count < LIMIT_LEAD_OWNERS)
 		*VIEW_PUSH(f->view, 0, had) = prospect_keep(f, payee_id);
 }
 

@@ -74,10 +74,7 @@ static bool may_claim(const struct folding *f, const struct registration_submitt
 		return false;
 	if (!partner || !partner->region_ids.items)
 		return true;
-	for (uint32_t i = 0; submitted->region_id.ptr && i < partner->region_ids.count; i++)
-		if (str_eq(partner->region_ids.items[i], submitted->region_id))
-			return true;
-	return false;
+	return submitted->region_id.ptr && str_list_has(&partner->region_ids, submitted->region_id);
 }
 
 /* The first reason that applies decides; a loser learns until when the customer is protected. */

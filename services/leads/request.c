@@ -41,10 +41,7 @@ static bool has_complaint(const struct request *r, struct contact_suppressed *wh
 
 static bool needs_consent(const struct request *r)
 {
-	for (uint32_t i = 0; r->policy && i < r->policy->opt_in.count; i++)
-		if (str_eq(r->policy->opt_in.items[i], r->asked->channel_id))
-			return true;
-	return false;
+	return r->policy && str_list_has(&r->policy->opt_in, r->asked->channel_id);
 }
 
 /* A consent that was never given has no end to wait for. */

@@ -47,10 +47,7 @@ const struct order_amended *amended_of(const struct folding *f, const struct hel
 
 static bool is_removed(const struct order_amended *amended, struct str field)
 {
-	for (uint32_t i = 0; i < amended->removed.count; i++)
-		if (str_eq(amended->removed.items[i], field))
-			return true;
-	return false;
+	return str_list_has(&amended->removed, field);
 }
 
 /* ---- order.amended: may it be applied? ------------------------------------------------ */

@@ -84,14 +84,6 @@ static struct rota_member_list members_now(const struct turn *turn,
 
 /* ---- turns --------------------------------------------------------------------- */
 
-static bool had_it(const struct turn *turn, struct str payee_id)
-{
-	for (uint32_t i = 0; i < turn->had.count; i++)
-		if (str_eq(turn->had.items[i], payee_id))
-			return true;
-	return false;
-}
-
 /* Who has the fewest turns, of equals the first in the list. NULL: nobody is left. */
 static struct rota_member *next_member(const struct rota_member_list *members,
                                        const struct turn *turn)
@@ -100,7 +92,7 @@ static struct rota_member *next_member(const struct rota_member_list *members,
 
 	for (uint32_t i = 0; i < members->count; i++)
 		if ((!next || members->items[i].turns < next->turns) &&
-		    !had_it(turn, members->items[i].payee_id))
+		    !str_list_has(&turn->had, members->items[i].payee_id))
 			next = &members->items[i];
 	return next;
 }

@@ -3,6 +3,7 @@
 
 #include "common/domain/payee.h"
 #include "services/orders/party.h"
+#include "services/orders/record.h"
 
 static bool has_manager(const struct order_split *split, struct str payee_id)
 {
@@ -95,14 +96,6 @@ enum terms terms_sift(const struct order *order, const struct terms_wish *wish,
 	return other ? TERMS_OTHER : TERMS_SAME;
 }
 
-static const struct order_split *find(const struct order_split_list *list, struct str payee_id)
-{
-	for (uint32_t i = 0; i < list->count; i++)
-		if (str_eq(list->items[i].payee_id, payee_id))
-			return &list->items[i];
-	return NULL;
-}
-
 static bool manages_any(const struct order *order, struct str payee_id)
 {
 	for (uint32_t i = 0; i < order->splits.count; i++)
@@ -122,7 +115,7 @@ static bool managers_differ(const struct order *then, const struct order *now, b
 {
 	for (uint32_t i = 0; i < now->managers.count; i++) {
 		const struct order_split *manager = &now->managers.items[i];
-		const struct order_split *before = find(&then->managers, manager->payee_id);
+		const struct order_split *before = record_split(&then->managers, manager->payee_id);
 
 		if (!before || !same_terms(before, manager, units))
 			return true;
@@ -130,7 +123,7 @@ static bool managers_differ(const struct order *then, const struct order *now, b
 	for (uint32_t i = 0; i < then->managers.count; i++) {
 		struct str id = then->managers.items[i].payee_id;
 
-		if (!find(&now->managers, id) && manages_any(then, id))
+		if (!record_split(&now->managers, id) && manages_any(then, id))
 			return true;
 	}
 	return false;
