@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/scoreboard/row.h"
 
+#include "services/fold.h"
 #include "services/scoreboard/company_state.h"
 #include "services/scoreboard/judge.h"
 #include "services/scoreboard/versions.h"
 
 /* ---- entities ------------------------------------------------------------------ */
 
-static struct str owner_of_figures(struct str id), owner_of_seat(struct str id),
-	owner_of_role_figures(struct str id), owner_of_role_seat(struct str id);
+static struct str owner_of_seat(struct str id), owner_of_role_figures(struct str id),
+	owner_of_role_seat(struct str id);
 
 /* "<kind>:<id>:<period>" */
 const struct entity sales_entity = {
@@ -17,7 +18,7 @@ const struct entity sales_entity = {
 	.form = ENTITY_FIGURES,
 	.prefix = STR_INIT("sales:"),
 	.pattern = "sales:<kind>:<id>:<period>",
-	.owner = owner_of_figures,
+	.owner = owner_before_colon,
 };
 
 const struct entity leads_entity = {
@@ -26,7 +27,7 @@ const struct entity leads_entity = {
 	.form = ENTITY_FIGURES,
 	.prefix = STR_INIT("leads:"),
 	.pattern = "leads:<kind>:<id>:<period>",
-	.owner = owner_of_figures,
+	.owner = owner_before_colon,
 };
 
 const struct entity contacts_entity = {
@@ -35,7 +36,7 @@ const struct entity contacts_entity = {
 	.form = ENTITY_FIGURES,
 	.prefix = STR_INIT("contacts:"),
 	.pattern = "contacts:<kind>:<id>:<period>",
-	.owner = owner_of_figures,
+	.owner = owner_before_colon,
 };
 
 /* "payee:<payee>:<unit kind>:<unit>:<period>"; only what boards rank by. */
@@ -73,32 +74,17 @@ static const struct entity *const families[FAMILIES] = {
 	[FAMILY_CONTACTS] = &contacts_entity,
 };
 
-/* Without the last `count` parts, which have no colons inside. */
-static struct str cut_parts(struct str id, unsigned count)
-{
-	for (; count > 0 && id.len > 0; count--) {
-		do
-			id.len--;
-		while (id.len > 0 && id.ptr[id.len] != ':');
-	}
-	return id;
-}
-
-static struct str owner_of_figures(struct str id)
-{
-	return cut_parts(id, 1);
-}
-
+/* Without the last three parts, which have no colons inside. */
 static struct str owner_of_seat(struct str id)
 {
-	return cut_parts(id, 3);
+	return owner_before_colon(owner_before_colon(owner_before_colon(id)));
 }
 
 /* A role has no colon. */
 static struct str owner_of_role_figures(struct str id)
 {
 	str_split(&id, ':');
-	return owner_of_figures(id);
+	return owner_before_colon(id);
 }
 
 static struct str owner_of_role_seat(struct str id)

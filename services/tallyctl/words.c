@@ -3,6 +3,7 @@
 
 #include "common/base/limits.h"
 #include "common/base/timestamp.h"
+#include "services/fold.h"
 
 #define KEY_PARTS_MOST 4 /* of them are ids: a board's key has the most */
 
@@ -54,15 +55,11 @@ struct rc words_period(struct str word, enum period_kind *out)
 struct rc words_id_period(struct str rest, struct str *id, struct str *period,
                           enum period_kind *kind)
 {
-	size_t at = rest.len;
-
-	while (at > 0 && rest.ptr[at - 1] != ':')
-		at--;
-	if (at < 2)
+	*id = owner_before_colon(rest);
+	if (id->len == 0)
 		return rc_fail(RC_USAGE,
 		               "not a key: expected an id and a period at the end, as in %s",
 		               "sales:payee:p-1:2026-03");
-	*id = str_of(rest.ptr, at - 1);
-	*period = str_from(rest, at);
+	*period = str_from(rest, id->len + 1);
 	return words_period(*period, kind);
 }

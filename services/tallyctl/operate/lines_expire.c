@@ -10,6 +10,7 @@
 
 #include "common/host/json.h"
 #include "common/runtime/expiry.h"
+#include "services/fold.h"
 #include "services/tallyctl/expired.h"
 #include "services/tallyctl/session.h"
 
@@ -21,11 +22,7 @@ struct expiring {
 
 static struct str month_of(struct str name)
 {
-	size_t colon = name.len;
-
-	while (colon > 0 && name.ptr[colon - 1] != ':')
-		colon--;
-	return str_from(name, colon);
+	return str_from(name, owner_before_colon(name).len + 1);
 }
 
 static struct rc expire(void *self, struct str found)

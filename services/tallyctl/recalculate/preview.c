@@ -6,6 +6,7 @@
 #include "common/base/memory.h"
 #include "common/base/must.h"
 #include "services/commissions/paying.h"
+#include "services/fold.h"
 #include "services/orders/crediting.h"
 #include "services/tallyctl/letter.h"
 #include "services/tallyctl/pay_fold.h"
@@ -29,12 +30,10 @@ struct preview {
 /* "<payee>:<month>" */
 static struct amount *month_of(struct preview *p, struct str id)
 {
-	size_t colon = id.len;
+	struct str payee_id = owner_before_colon(id);
 
-	while (colon > 0 && id.ptr[colon - 1] != ':')
-		colon--;
-	must(colon > 0);
-	return amounts_month(&p->amounts, str_of(id.ptr, colon - 1), str_from(id, colon));
+	must(payee_id.len > 0);
+	return amounts_month(&p->amounts, payee_id, str_from(id, payee_id.len + 1));
 }
 
 static void take_loaded(struct preview *p, const struct cell *cell, const struct redis_value *value,
