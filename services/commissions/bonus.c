@@ -5,18 +5,15 @@
  * Source of the rules: docs/contract/plans.md, "Output".
  */
 #include "services/commissions/paying.h"
+#include "services/fold.h"
 
 struct str bonus_id(const struct paying *p, struct str kind, struct str component_id,
                     struct str subject, int64_t changes)
 {
-	struct arena *arena = effects_arena(p->out);
-	struct uuid_text id =
-		uuid_v5(tally_uuid_namespace,
-	                arena_printf(arena, "%.*s\n%.*s\n%.*s\n%.*s\n%lld", STR_ARG(p->payee_id),
-	                             STR_ARG(kind), STR_ARG(component_id), STR_ARG(subject),
-	                             (long long)changes));
-
-	return arena_str(arena, str_of(id.text, sizeof(id.text)));
+	return event_id(p->out,
+	                arena_printf(effects_arena(p->out), "%.*s\n%.*s\n%.*s\n%.*s\n%lld",
+	                             STR_ARG(p->payee_id), STR_ARG(kind), STR_ARG(component_id),
+	                             STR_ARG(subject), (long long)changes));
 }
 
 void bonus_post(struct paying *p, const struct months *months, struct bonus_posted *bonus,

@@ -181,7 +181,6 @@ struct verdict on_close(const struct event *event, struct view *view, const stru
 	struct statement_issued statement = { .payee_id = close->payee_id,
 		                              .period = close->period };
 	struct verdict verdict;
-	struct uuid_text id;
 	int32_t first_day;
 
 	if (!rules_of(ref)->components)
@@ -195,8 +194,7 @@ struct verdict on_close(const struct event *event, struct view *view, const stru
 	verdict = make_statement(&p, first_day, &statement);
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
-	id = uuid_v5(tally_uuid_namespace, arena_join(effects_arena(out), name, 3));
-	statement.statement_id = str_of(id.text, sizeof(id.text));
+	statement.statement_id = event_id(out, arena_join(effects_arena(out), name, 3));
 	paying_pay(&p, &p.calendar.own)->settled_minor = statement.settled_minor;
 	paying_pay(&p, &p.calendar.own)->carried_minor = statement.carried_minor;
 	issue(event, &statement, out);
