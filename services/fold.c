@@ -38,6 +38,11 @@ void view_keep_texts(struct view *view, unsigned n, const struct record_type *ty
 	}
 }
 
+struct str view_keep_changed(struct view *view, unsigned n, struct str kept, struct str text)
+{
+	return str_eq(kept, text) ? kept : view_keep(view, n, text);
+}
+
 /* ---- lists ---- */
 
 static void swap(char *a, char *b, size_t size)

@@ -22,6 +22,8 @@ struct str owner_before_colon(struct str id);
 
 /* view_keep() for each text that a record in the entity has itself, not in its lists. */
 void view_keep_texts(struct view *, unsigned n, const struct record_type *, void *record);
+/* What is kept lives as long as the entity: a text that stays is not kept again. */
+struct str view_keep_changed(struct view *, unsigned n, struct str kept, struct str text);
 
 /* ---- the fields of outputs that several workers have; each adds since when ---- */
 

@@ -9,6 +9,7 @@
  * Source of the rules: docs/contract/plans.md, "Events".
  */
 #include "services/commissions/paying.h"
+#include "services/fold.h"
 
 #define ACTIVITY 0 /* in the view, in front of the month */
 
@@ -122,13 +123,9 @@ static struct verdict change_quantity(struct paying *p, const struct paid_activi
 static void keep(const struct paying *p, const struct paid_activity *terms, int64_t quantity)
 {
 	struct paid_activity *kept = view_at(p->view, ACTIVITY);
-	struct str *const texts[] = { &kept->team_id,    &kept->city_id,    &kept->region_id,
-		                      &kept->rating,     &kept->plan_id,    &kept->channel_id,
-		                      &kept->partner_id, &kept->project_id, &kept->product_id };
 
 	*kept = *terms;
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
-		*texts[i] = view_keep(p->view, ACTIVITY, *texts[i]);
+	view_keep_texts(p->view, ACTIVITY, &paid_activity_type, kept);
 	kept->quantity = quantity;
 	kept->changes++;
 }

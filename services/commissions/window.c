@@ -279,8 +279,7 @@ static void set_window(struct paying *p, unsigned n, struct totals_window *windo
 	window->component_id = old.component_id;
 	window->period = old.period;
 	window->parts = old.parts;
-	window->closed =
-		str_eq(old.closed, to->closed) ? old.closed : view_keep(p->view, n, to->closed);
+	window->closed = view_keep_changed(p->view, n, old.closed, to->closed);
 }
 
 /* What came back to 0 goes, so that the record does not tell in which order events arrived. A close

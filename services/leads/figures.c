@@ -4,6 +4,7 @@
  *
  * Source of the rules: docs/contract/leads.md, "Figures".
  */
+#include "services/fold.h"
 #include "services/leads/prospect.h"
 
 /* Somebody who has left counts in the last units. */
@@ -31,17 +32,10 @@ struct prospect_scope scope_at(const struct folding *f, const struct prospect_sc
 
 struct prospect_scope scope_keep(const struct folding *f, const struct prospect_scope *scope)
 {
-	return (struct prospect_scope){
-		.day = scope->day,
-		.channel_id = prospect_keep(f, scope->channel_id),
-		.partner_id = prospect_keep(f, scope->partner_id),
-		.campaign_id = prospect_keep(f, scope->campaign_id),
-		.project_id = prospect_keep(f, scope->project_id),
-		.payee_id = prospect_keep(f, scope->payee_id),
-		.team_id = prospect_keep(f, scope->team_id),
-		.city_id = prospect_keep(f, scope->city_id),
-		.region_id = prospect_keep(f, scope->region_id),
-	};
+	struct prospect_scope kept = *scope;
+
+	view_keep_texts(f->view, 0, &prospect_scope_type, &kept);
+	return kept;
 }
 
 void scope_count(const struct folding *f, const struct prospect_scope *scope,

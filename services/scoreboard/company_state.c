@@ -2,6 +2,7 @@
 #include "services/scoreboard/company_state.h"
 
 #include "common/base/limits.h"
+#include "services/fold.h"
 
 const struct entity company_entity = {
 	.name = "company",
@@ -18,13 +19,6 @@ void company_state_read(struct reads *reads)
 	reads_add(reads, &company_entity, STR("all"));
 }
 
-/* What is kept lives as long as the record: a text that stays is not kept again. */
-static void keep_text(struct view *view, unsigned place, struct str *kept, struct str text)
-{
-	if (!str_eq(*kept, text))
-		*kept = view_keep(view, place, text);
-}
-
 static void keep_units(struct company_state *state, unsigned place, int64_t at_ms,
                        struct view *view, const struct reference *ref)
 {
@@ -38,9 +32,9 @@ static void keep_units(struct company_state *state, unsigned place, int64_t at_m
 		                                          ? &state->units.items[count]
 		                                          : VIEW_PUSH(view, place, &state->units);
 
-		keep_text(view, place, &kept->unit_id, unit->unit_id);
-		keep_text(view, place, &kept->kind, unit->kind);
-		keep_text(view, place, &kept->parent_id, unit->parent_id);
+		kept->unit_id = view_keep_changed(view, place, kept->unit_id, unit->unit_id);
+		kept->kind = view_keep_changed(view, place, kept->kind, unit->kind);
+		kept->parent_id = view_keep_changed(view, place, kept->parent_id, unit->parent_id);
 		count++;
 	}
 	state->units.count = count;
@@ -69,7 +63,9 @@ void company_state_keep(const struct row *row, int64_t arrived_ms, struct view *
 	state->internal.pin = ref->pin;
 	state->internal.today = today;
 	company = reference_company(ref, arrived_ms);
-	keep_text(view, place, &state->timezone, company ? company->timezone : str_of(NULL, 0));
-	keep_text(view, place, &state->currency, company ? company->currency : str_of(NULL, 0));
+	state->timezone = view_keep_changed(view, place, state->timezone,
+	                                    company ? company->timezone : str_of(NULL, 0));
+	state->currency = view_keep_changed(view, place, state->currency,
+	                                    company ? company->currency : str_of(NULL, 0));
 	keep_units(state, place, arrived_ms, view, ref);
 }

@@ -8,6 +8,7 @@
  * Source of the rules: docs/contract/alerts.md, "Signals" and "Rules".
  */
 #include "common/domain/alert_key.h"
+#include "services/fold.h"
 #include "services/scoreboard/judgement.h"
 
 #define RAISED_MOST 1024
@@ -109,9 +110,7 @@ static void raise_alert(const struct judgement *j, const struct targets_raised *
 		VIEW_PUSH(judge->view, judge->place, &j->state->internal.raised);
 
 	*kept = *alert;
-	kept->name = view_keep(judge->view, judge->place, alert->name);
-	kept->measure = view_keep(judge->view, judge->place, alert->measure);
-	kept->period = view_keep(judge->view, judge->place, alert->period);
+	view_keep_texts(judge->view, judge->place, &targets_raised_type, kept);
 }
 
 void finding_settle(const struct judgement *j, const struct subject *subject,

@@ -7,6 +7,7 @@
  * docs/contract/campaigns.md, "Costs".
  */
 #include "common/base/limits.h"
+#include "services/fold.h"
 #include "services/scoreboard/forecast.h"
 #include "services/scoreboard/judgement.h"
 #include "services/scoreboard/versions.h"
@@ -158,12 +159,6 @@ void target_judge(const struct judgement *j)
 
 /* ---- what people see ------------------------------------------------------------- */
 
-static void keep_text(const struct judge *judge, struct str *place, struct str text)
-{
-	if (!str_eq(*place, text))
-		*place = view_keep(judge->view, judge->place, text);
-}
-
 /* One row, in the place of an old one where there is one. */
 static void put_row(const struct judge *judge, uint32_t at, const struct targets_row *row)
 {
@@ -172,11 +167,9 @@ static void put_row(const struct judge *judge, uint32_t at, const struct targets
 		at < rows->count ? &rows->items[at] : VIEW_PUSH(judge->view, judge->place, rows);
 	struct str measure = place->measure, period = place->period;
 
-	keep_text(judge, &measure, row->measure);
-	keep_text(judge, &period, row->period);
 	*place = *row;
-	place->measure = measure;
-	place->period = period;
+	place->measure = view_keep_changed(judge->view, judge->place, measure, row->measure);
+	place->period = view_keep_changed(judge->view, judge->place, period, row->period);
 }
 
 void target_show(const struct judge *judge, int64_t at_ms, int32_t today)
