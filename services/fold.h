@@ -17,6 +17,12 @@ struct verdict event_check(const struct event *, struct str id, const char *poin
  * the same one. */
 struct str event_id(struct effects *, struct str name);
 
+/* The day of an instant, in the company's time zone of then. */
+static inline int32_t business_day(const struct reference *ref, int64_t at_ms)
+{
+	return zone_day(reference_zone(ref, at_ms), at_ms);
+}
+
 /* Owner of an entity when its id is "<message key>:<rest>", where the rest has no colon. */
 struct str owner_before_colon(struct str id);
 

@@ -284,7 +284,7 @@ static void accept_record(const struct folding *f)
 	}
 	if (!balance->has_amount) {
 		balance->internal.has_today = true;
-		balance->internal.today = zone_day(reference_zone(f->ref, now_of(f)), now_of(f));
+		balance->internal.today = business_day(f->ref, now_of(f));
 	}
 }
 
@@ -362,8 +362,7 @@ static struct verdict on_ordered(const struct event *event, struct view *view,
 	if (moves)
 		amount_change(&f, change->time_ms, change->amount);
 	if (f.kind == BALANCE_STOCK)
-		demand_add(&f, zone_day(reference_zone(ref, change->time_ms), change->time_ms),
-		           -change->amount);
+		demand_add(&f, business_day(ref, change->time_ms), -change->amount);
 	settle(&f, moves, change->order_id, now_of(&f));
 	return APPLY;
 }

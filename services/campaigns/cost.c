@@ -5,6 +5,7 @@
  * Source of the rules: docs/contract/campaigns.md, "Costs".
  */
 #include "services/campaigns/campaigns.h"
+#include "services/fold.h"
 
 /* The years that events may lie in. */
 #define FIRST_DAY 10957 /* 2000-01-01 */
@@ -43,15 +44,13 @@ static bool names_units(const struct reference *ref)
 static struct cost cost_of(const struct event *event, const struct reference *ref)
 {
 	const struct cost_booked *booked = event->data;
-	int64_t time_ms = event->time_ms;
 	struct str nobody = { NULL, 0 };
 
 	return (struct cost){
 		.cost_id = booked->cost_id,
 		.amount_minor = booked->amount_minor,
 		.currency = booked->currency,
-		.day = booked->has_day ? booked->day
-		                       : zone_day(reference_zone(ref, time_ms), time_ms),
+		.day = booked->has_day ? booked->day : business_day(ref, event->time_ms),
 		.kind = booked->kind,
 		.campaign_id = booked->campaign_id,
 		.channel_id = booked->channel_id,

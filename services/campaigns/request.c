@@ -28,11 +28,6 @@ struct asking {
 
 /* ---- the event --------------------------------------------------------------- */
 
-static int32_t business_day(const struct reference *ref, int64_t at_ms)
-{
-	return zone_day(reference_zone(ref, at_ms), at_ms);
-}
-
 /* Whose capacity it takes: the later of the request's own day and that of its arrival. */
 static int32_t day_of(const struct event *event, const struct reference *ref)
 {

@@ -161,9 +161,7 @@ static int32_t cause_day_of(const struct event *event, const struct reference *r
 {
 	const struct activity *activity = event->data;
 
-	return activity->quantity == 0
-	               ? zone_day(reference_zone(ref, event->broker_ms), event->broker_ms)
-	               : activity->day;
+	return activity->quantity == 0 ? business_day(ref, event->broker_ms) : activity->day;
 }
 
 void reads_activity(const struct event *event, struct reads *reads)
@@ -229,11 +227,6 @@ struct verdict activity_check(const struct event *event)
 	return event_check_time(event);
 }
 
-static int32_t day_of(const struct event *event, const struct reference *ref)
-{
-	return zone_day(reference_zone(ref, event->time_ms), event->time_ms);
-}
-
 /* The terms in force at its time. */
 static struct verdict find_terms(const struct event *event, const struct reference *ref,
                                  struct paid_activity *terms)
@@ -250,7 +243,7 @@ static struct verdict find_terms(const struct event *event, const struct referen
 		.has_time_ms = true,
 		.time_ms = event->time_ms,
 		.has_day = true,
-		.day = day_of(event, ref),
+		.day = business_day(ref, event->time_ms),
 		.team_id = known.units.team_id,
 		.city_id = known.units.city_id,
 		.region_id = known.units.region_id,
@@ -335,7 +328,8 @@ void reads_voided_month(const struct event *event, struct view *view, struct rea
 
 	if (!kept->has_day)
 		return;
-	calendar = calendar_of_activity(ref, voided->activity, kept, day_of(event, ref));
+	calendar = calendar_of_activity(ref, voided->activity, kept,
+	                                business_day(ref, event->time_ms));
 	calendar_read(reads, voided->payee_id, &calendar, true);
 }
 
@@ -355,7 +349,8 @@ struct verdict on_voided(const struct event *event, struct view *view, const str
 	if (kept->voided)
 		return SKIP("voided before");
 	if (kept->has_day) {
-		p.calendar = calendar_of_activity(ref, voided->activity, kept, day_of(event, ref));
+		p.calendar = calendar_of_activity(ref, voided->activity, kept,
+		                                  business_day(ref, event->time_ms));
 		verdict = change_quantity(&p, kept,
 		                          &(struct recount){ voided->activity, voided->activity_id,
 		                                             0, event->id, event->traceparent });

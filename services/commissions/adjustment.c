@@ -6,6 +6,7 @@
  * Source of the rules: docs/contract/plans.md, "Events".
  */
 #include "services/commissions/paying.h"
+#include "services/fold.h"
 
 /* "<payee>:<adjustment_id>" */
 static struct str name_adjustment(struct reads *reads, const struct adjustment_made *made)
@@ -28,22 +29,17 @@ struct verdict adjustment_check(const struct event *event)
 	return event_check_time(event);
 }
 
-static struct calendar calendar_of_adjustment(const struct event *event,
-                                              const struct reference *ref, int32_t *day)
-{
-	*day = zone_day(reference_zone(ref, event->time_ms), event->time_ms);
-	return calendar_of(ref, *day, *day, 0);
-}
-
 void reads_adjustment(const struct event *event, struct reads *reads)
 {
 	const struct adjustment_made *made = event->data;
+	const struct reference *ref = reads_reference(reads);
 	struct calendar calendar;
 	int32_t day;
 
 	if (adjustment_check(event).kind != VERDICT_APPLY)
 		return;
-	calendar = calendar_of_adjustment(event, reads_reference(reads), &day);
+	day = business_day(ref, event->time_ms);
+	calendar = calendar_of(ref, day, day, 0);
 	reads_add(reads, &adjustment_entity, name_adjustment(reads, made));
 	calendar_read(reads, made->payee_id, &calendar, true);
 }
@@ -92,7 +88,7 @@ struct verdict on_adjustment(const struct event *event, struct view *view,
 		.currency = made->currency,
 		.reason = made->reason,
 	};
-	int32_t day;
+	int32_t day = business_day(ref, event->time_ms);
 
 	if (!rules_of(ref)->components)
 		return REJECT(REASON_UNKNOWN_TYPE, "/type");
@@ -100,7 +96,7 @@ struct verdict on_adjustment(const struct event *event, struct view *view,
 		verdict = check_made(event, view, ref);
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
-	p.calendar = calendar_of_adjustment(event, ref, &day);
+	p.calendar = calendar_of(ref, day, day, 0);
 	if (!paying_has_room(&p))
 		return REJECT(REASON_MONTH_LIMIT, "");
 	if (!pay_add(paying_pay(&p, &p.calendar.own), made->amount_minor, made->amount_minor < 0))

@@ -4,17 +4,17 @@
  *
  * Source of the rules: docs/contract/campaigns.md, "Answers".
  */
+#include "services/fold.h"
 #include "services/leads/customer.h"
 #include "services/leads/versions.h"
 
 void contact_figure(const struct folding *f, const struct customer_contact *contact,
                     const struct contact_figures *change)
 {
-	int64_t at_ms = f->event->time_ms;
 	struct measure_sink sink = figures_sink(f->out);
 
-	measure_contacts(zone_day(reference_zone(f->ref, at_ms), at_ms), change,
-	                 contact->campaign_id, contact->channel_id, &sink);
+	measure_contacts(business_day(f->ref, f->event->time_ms), change, contact->campaign_id,
+	                 contact->channel_id, &sink);
 }
 
 /* The customers whom a campaign may not contact, by the reason of the latest answer; 0: it may. */

@@ -75,7 +75,7 @@ static void count_outcome(const struct folding *f, const struct subject *subject
 	int64_t units_ms = deadlines_count_when_due(f->ref) ? due_ms : f->now_ms;
 	struct prospect_scope scope = scope_at(f, &subject->scope, subject->payee_id, units_ms);
 
-	scope.day = zone_day(reference_zone(f->ref, due_ms), due_ms);
+	scope.day = business_day(f->ref, due_ms);
 	scope_count(f, &scope, outcome);
 }
 

@@ -13,7 +13,7 @@ struct prospect_scope scope_at(const struct folding *f, const struct prospect_sc
 {
 	struct prospect_scope scope = *named;
 
-	scope.day = zone_day(reference_zone(f->ref, at_ms), at_ms);
+	scope.day = business_day(f->ref, at_ms);
 	if (payee_id.ptr) {
 		int64_t last_ms = reference_person_last_ms(f->ref, payee_id, at_ms);
 		const struct person_defined *person = reference_person(f->ref, payee_id, last_ms);

@@ -4,6 +4,7 @@
  *
  * Source of the rules: docs/contract/campaigns.md, "Reports and lists" and "Redis".
  */
+#include "services/fold.h"
 #include "services/leads/customer.h"
 
 /* By the last part of contact.<outcome>; the score tells the next selection of it, 0: nothing. */
@@ -45,9 +46,7 @@ static struct customer_contact *find(const struct folding *f, const struct event
 /* It has happened, and somebody must learn of it. */
 static void tell_breach(const struct folding *f, const struct customer_contact *contact)
 {
-	int64_t at_ms = f->event->time_ms;
-	struct period_name day =
-		period_of(PERIOD_DAY, zone_day(reference_zone(f->ref, at_ms), at_ms));
+	struct period_name day = period_of(PERIOD_DAY, business_day(f->ref, f->event->time_ms));
 	struct signal_label labels[] = { { STR("campaign_id"), contact->campaign_id },
 		                         { STR("channel_id"), contact->channel_id },
 		                         { STR("day"), period_str(&day) } };

@@ -43,7 +43,7 @@ static int64_t time_of(const struct prospect_visit *visit)
 
 static int32_t day_of(const struct folding *f, const struct prospect_visit *visit)
 {
-	return zone_day(reference_zone(f->ref, time_of(visit)), time_of(visit));
+	return business_day(f->ref, time_of(visit));
 }
 
 /* What plans may pay for it, as in force at its time; nothing where no plan was. */

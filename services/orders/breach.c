@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/orders/breach.h"
 
+#include "services/fold.h"
 #include "services/orders/signal.h"
 
 /* One alert stands for all such orders of a week. `what` is the label that says which breach. */
@@ -8,7 +9,7 @@ static void warn(const struct folding *f, const struct held *cause, struct signa
                  struct signal signal)
 {
 	const struct order *order = f->order;
-	struct period_name week = period_of(PERIOD_WEEK, record_day(f, f->now_ms));
+	struct period_name week = period_of(PERIOD_WEEK, business_day(f->ref, f->now_ms));
 	struct signal_label labels[] = {
 		{ STR("kind"), order->partner_id.ptr ? STR("partner") : STR("channel") },
 		{ STR("id"), order->partner_id.ptr ? order->partner_id : order->channel_id },

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/orders/customers.h"
 
+#include "services/fold.h"
+
 /* Neither waits for a logic version of tally-leads: an installation may do without that worker. */
 const struct output orders_purchases = {
 	.topic = "leads",
@@ -48,7 +50,7 @@ static struct buyer_purchase purchase_of(const struct folding *f, const struct o
 	struct buyer_purchase purchase = {
 		.order_id = order->order_id,
 		.time_ms = order->created_ms,
-		.day = record_day(f, order->created_ms),
+		.day = business_day(f->ref, order->created_ms),
 		.channel_id = order->channel_id,
 		.partner_id = order->partner_id,
 		.project_id = order->project_id,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/orders/debt.h"
 
+#include "services/fold.h"
 #include "services/orders/signal.h"
 
 #define LAST_DAY 2932896 /* 9999-12-31: the calendar knows no day after it */
@@ -33,7 +34,8 @@ void debt_follow_partner(const struct folding *f)
 	order->has_pay_by_day = order->internal.has_on_credit = on_credit;
 	order->internal.on_credit = on_credit;
 	order->pay_by_day =
-		on_credit ? record_day(f, order->created_ms) + (int32_t)partner->credit_days : 0;
+		on_credit ? business_day(f->ref, order->created_ms) + (int32_t)partner->credit_days
+			  : 0;
 }
 
 static bool is_owed(const struct order *order)

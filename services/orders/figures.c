@@ -15,7 +15,7 @@ static struct change change_at(const struct folding *f, int64_t at_ms, enum mone
 {
 	return (struct change){
 		.time_ms = at_ms,
-		.day = record_day(f, at_ms),
+		.day = business_day(f->ref, at_ms),
 		.money = money,
 		.ranked = reference_boards(f->ref).measures != 0,
 	};

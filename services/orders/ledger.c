@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/orders/ledger.h"
 
+#include "services/fold.h"
 #include "services/orders/balances.h"
 #include "services/orders/breach.h"
 #include "services/orders/customers.h"
@@ -231,19 +232,20 @@ static bool fill_credit(const struct difference *d, const struct side *side,
 	fill_terms(credit, side->order, account->who);
 	credit->refund = entry->refund;
 	credit->time_ms = entry->time_ms;
-	credit->day = record_day(f, entry->time_ms);
+	credit->day = business_day(f->ref, entry->time_ms);
 	credit->payment_id = entry->payment_id;
 	credit->refund_id = entry->refund_id;
 	credit->product_id = product_of(f, side->order, account);
-	credit->earned_day =
-		entry->earned_ms == entry->time_ms ? credit->day : record_day(f, entry->earned_ms);
+	credit->earned_day = entry->earned_ms == entry->time_ms
+	                             ? credit->day
+	                             : business_day(f->ref, entry->earned_ms);
 	credit->has_earned_day = !plain || credit->earned_day != credit->day;
 	credit->on = plain ? str_of(NULL, 0) : kinds[account->kind].on;
 	credit->role = side->party->role;
 	credit->has_indirect = credit->indirect = kinds[account->kind].indirect;
 	credit->has_corrected_day = !entry_is_of(entry, d->cause);
 	if (credit->has_corrected_day)
-		credit->corrected_day = record_day(f, d->cause->time_ms);
+		credit->corrected_day = business_day(f->ref, d->cause->time_ms);
 	return true;
 }
 

@@ -26,11 +26,6 @@ enum step step_of(struct str type)
 	return step;
 }
 
-int32_t record_day(const struct folding *f, int64_t at_ms)
-{
-	return zone_day(reference_zone(f->ref, at_ms), at_ms);
-}
-
 struct order_payment *record_payment(const struct order *order, struct str payment_id)
 {
 	for (uint32_t i = 0; i < order->payments.count; i++)

@@ -49,9 +49,6 @@ struct folding {
 	int64_t now_ms;   /* when the record that is folded arrived, or the due instant */
 };
 
-/* The business day of an instant. */
-int32_t record_day(const struct folding *, int64_t at_ms);
-
 struct order_payment *record_payment(const struct order *, struct str payment_id);
 /* Behind all money that the order has? What stands at the very instant of other money is not. */
 bool record_money_is_last(const struct order *, int64_t time_ms);

@@ -45,7 +45,7 @@ void company_state_keep(const struct row *row, int64_t arrived_ms, struct view *
 {
 	unsigned place = view_find(view, &company_entity, NULL, 0);
 	struct company_state *state = view_at(view, place);
-	int32_t today = zone_day(reference_zone(ref, arrived_ms), arrived_ms);
+	int32_t today = business_day(ref, arrived_ms);
 	bool later = !row->empty && row->m->day <= today &&
 	             (!state->has_day || row->m->day > state->day);
 	const struct company_defined *company;

@@ -100,7 +100,7 @@ void judge_take(const struct judge *judge, int64_t arrived_ms, enum period_kind 
                 const struct figures *sales, const struct lead_figures *leads)
 {
 	int64_t at_ms = arrival(judge, arrived_ms);
-	int32_t today = zone_day(reference_zone(judge->ref, at_ms), at_ms);
+	int32_t today = business_day(judge->ref, at_ms);
 
 	if (period_end(kind, day) + MISSED_DAYS > today && day <= today + AHEAD_DAYS)
 		standing_put(judge, kind, day, sales, leads);

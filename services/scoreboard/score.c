@@ -8,6 +8,7 @@
  * Source of the rules: docs/contract/alerts.md, "Scorecards".
  */
 #include "common/base/timestamp.h"
+#include "services/fold.h"
 #include "services/scoreboard/judgement.h"
 
 __extension__ typedef __int128 wide;
@@ -102,7 +103,7 @@ static bool was_known(const struct reference *ref, const struct scorecard_define
 {
 	int64_t since_ms = reference_scorecard_since_ms(ref, card->scorecard_id);
 
-	return first_day > zone_day(reference_zone(ref, since_ms), since_ms);
+	return first_day > business_day(ref, since_ms);
 }
 
 void score_judge(const struct judgement *j)
