@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "common/base/hash.h"
+#include "common/base/limits.h"
 #include "common/base/timestamp.h"
 #include "common/base/uuid.h"
 #include "common/codec/message.h"
@@ -100,5 +101,39 @@ struct rc letter_send_block(struct kafka_broadcast *broadcast, struct str topic,
 	                                                        .headers = headers,
 	                                                        .header_count = 3 }));
 	buf_clear(entries);
+	return OK;
+}
+
+struct letter_blocks letter_blocks_to(struct session *session, const struct fleet *fleet,
+                                      const struct record_type *type)
+{
+	struct buf *entries =
+		arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(*entries));
+
+	for (int32_t p = 0; p < fleet->partitions; p++)
+		buf_init(&entries[p], session->memory);
+	return (struct letter_blocks){ session, fleet, type, entries };
+}
+
+static struct rc send_partition(struct letter_blocks *b, int32_t partition)
+{
+	return letter_send_block(b->session->broadcast, str_from_c(b->fleet->topic), partition,
+	                         b->type->name, &b->entries[partition]);
+}
+
+struct rc letter_blocks_add(struct letter_blocks *b, struct str key, const void *entry)
+{
+	int32_t partition = hash_partition(key, b->fleet->partitions);
+	struct buf *entries = &b->entries[partition];
+
+	buf_put_char(entries, entries->len ? ',' : '[');
+	record_encode(b->type, entry, entries);
+	return entries->len > LIMIT_BLOCK_BYTES ? send_partition(b, partition) : OK;
+}
+
+struct rc letter_blocks_flush(struct letter_blocks *b)
+{
+	for (int32_t p = 0; p < b->fleet->partitions; p++)
+		TRY(send_partition(b, p));
 	return OK;
 }

@@ -30,6 +30,21 @@ struct rc letter_post(struct session *, const struct worker *, const char *name,
  * between, behind an open bracket. An empty one is not sent; it is cleared. */
 struct rc letter_send_block(struct kafka_broadcast *, struct str topic, int32_t partition,
                             const char *kind, struct buf *entries);
+
+/* Any number of them on their way to a worker, in the session's transaction and arena. */
+struct letter_blocks {
+	struct session *session;
+	const struct fleet *fleet;
+	const struct record_type *type;
+	struct buf *entries; /* of each partition */
+};
+struct letter_blocks letter_blocks_to(struct session *, const struct fleet *,
+                                      const struct record_type *);
+/* To the partition of the key; a block that is full is sent. */
+struct rc letter_blocks_add(struct letter_blocks *, struct str key, const void *entry);
+/* Sends what is left. */
+struct rc letter_blocks_flush(struct letter_blocks *);
+
 /* Now, in ms since 1970: what a letter's time is. */
 int64_t letter_now_ms(void);
 

@@ -7,7 +7,6 @@
 #ifndef TALLY_TALLYCTL_CLOSING_H
 #define TALLY_TALLYCTL_CLOSING_H
 
-#include "common/adapters/kafka/kafka_broadcast.h"
 #include "events.h"
 #include "services/tallyctl/period/ledger.h"
 #include "services/tallyctl/statement/statements.h"
@@ -26,11 +25,11 @@ struct closing {
 };
 
 /* Transactions of whoever closes a month: the later one shuts out the earlier one. */
-struct rc closing_open(struct closing *, struct kafka_broadcast **out);
+struct rc closing_begin(struct closing *);
 /* Of the worker with this name; NULL: there is none. */
 const struct fleet *closing_fleet(const struct closing *, const char *name);
-/* Sends the record period.closed. */
-struct rc closing_tell(struct closing *, struct kafka_broadcast *, const struct period_closed *);
+/* Sends the record period.closed in the transaction that is open. */
+struct rc closing_tell(struct closing *, const struct period_closed *);
 
 /* Until all that lies in these workers' inputs now is in Redis, and what they sent for it in the
  * inputs of others. RC_TRY_AGAIN: the time is over. */

@@ -94,11 +94,9 @@ static struct rc wait_for_inputs(struct closing *c)
 
 /* ---- closing ----------------------------------------------------------------- */
 
-struct rc closing_open(struct closing *c, struct kafka_broadcast **out)
+struct rc closing_begin(struct closing *c)
 {
-	TRY(session_begin(&c->session, "period", false, TRANSACTION_MS));
-	*out = c->session.broadcast;
-	return OK;
+	return session_begin(&c->session, "period", false, TRANSACTION_MS);
 }
 
 const struct fleet *closing_fleet(const struct closing *c, const char *name)
@@ -109,15 +107,14 @@ const struct fleet *closing_fleet(const struct closing *c, const char *name)
 	return NULL;
 }
 
-struct rc closing_tell(struct closing *c, struct kafka_broadcast *broadcast,
-                       const struct period_closed *closed)
+struct rc closing_tell(struct closing *c, const struct period_closed *closed)
 {
 	struct arena *arena = c->session.memory;
 	const char *topic = connection_topic(c->session.config, "reference", arena);
 	struct str key = arena_printf(arena, "period:%.*s", STR_ARG(c->month));
 
 	return letter_send(
-		broadcast,
+		c->session.broadcast,
 		&(struct letter){
 			.topic = str_from_c(topic),
 			.key = key,
@@ -142,7 +139,7 @@ static struct rc write_closing(struct closing *c, struct reference_set *set)
 	c->closed = c->already;
 	if (c->already || c->ledger.contests_end != decided_end)
 		return OK;
-	TRY(closing_tell(c, set->broadcast, &(struct period_closed){ .period = c->month }));
+	TRY(closing_tell(c, &(struct period_closed){ .period = c->month }));
 	TRY(reference_set_write(set));
 	for (unsigned i = 0; i < c->fleet_count; i++)
 		TRY(reference_set_mark(set, &c->fleets[i]));
