@@ -6,7 +6,6 @@
 
 #include <stdlib.h>
 
-#include "common/base/memory.h"
 #include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "services/tallyctl/letter.h"
@@ -44,7 +43,7 @@ struct rc alert_read(struct session *session, struct str alert_key, struct alert
 
 static void add_key(struct listing *l, struct str alert_key)
 {
-	l->keys = memory_room(l->keys, l->key_count, &l->key_room, sizeof(*l->keys));
+	ARENA_ROOM(l->session.memory, l->keys, l->key_count, l->key_room);
 	l->keys[l->key_count++] = arena_str(l->session.memory, alert_key);
 }
 
@@ -111,7 +110,7 @@ static struct rc read_some(struct listing *l, unsigned from, unsigned count, boo
 	for (unsigned i = 0; i < count; i++) {
 		if (values[i].count == 0)
 			continue;
-		l->alerts = memory_room(l->alerts, l->count, &l->room, sizeof(*l->alerts));
+		ARENA_ROOM(memory, l->alerts, l->count, l->room);
 		if (!data_decode(&alert_type, values[i].items[0], &l->alerts[l->count], memory))
 			return rc_fail(RC_DATA, "%.*s in Redis is not what this build reads",
 			               STR_ARG(asks[i].name));
@@ -259,7 +258,5 @@ struct rc command_alerts(struct invocation *invocation)
 	else if (rc_ok(rc))
 		say_text(&l, all, invocation->out);
 	session_close(&l.session);
-	free(l.keys);
-	free(l.alerts);
 	return rc;
 }

@@ -6,8 +6,6 @@
  * Behind the month's marker nothing changes what a statement says, so it does not matter when it is
  * asked for. Whoever has one is not asked for again: what was interrupted goes on where it stopped.
  */
-#include <stdlib.h>
-
 #include "services/tallyctl/letter.h"
 #include "services/tallyctl/period/closing.h"
 #include "services/tallyctl/progress.h"
@@ -50,8 +48,6 @@ static struct rc read_statements(struct closing *c, struct statements *out)
 
 	for (;;) {
 		TRY(wait_for(c, "commissions"));
-		free(out->items);
-		*out = (struct statements){ .count = 0 };
 		TRY(statements_read(&c->session, &c->ledger, commissions, c->month, out));
 		if (out->whole)
 			return OK;

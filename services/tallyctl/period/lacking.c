@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "common/base/memory.h"
 #include "services/scoreboard/closing.h"
 #include "services/tallyctl/dlq/corrected.h"
 #include "services/tallyctl/explain/explain.h"
@@ -13,15 +12,9 @@
 #define SHOWN 20
 #define KEY_BYTES 128
 
-void lacking_release(struct lacking *l)
+static struct lacking_item *add(struct closing *c, struct lacking *l, enum lacking_why why)
 {
-	free(l->items);
-	*l = (struct lacking){ .count = 0 };
-}
-
-static struct lacking_item *add(struct lacking *l, enum lacking_why why)
-{
-	l->items = memory_room(l->items, l->count, &l->room, sizeof(*l->items));
+	ARENA_ROOM(c->session.memory, l->items, l->count, l->room);
 	l->items[l->count] = (struct lacking_item){ .why = why };
 	return &l->items[l->count++];
 }
@@ -77,7 +70,7 @@ static struct rc take_refused(void *self, struct dlq_entry *entry, const struct 
 		type = envelope.event.type;
 		amount = yyjson_obj_get(envelope.data, "amount");
 	}
-	item = add(r->to, LACKING_REFUSED);
+	item = add(r->closing, r->to, LACKING_REFUSED);
 	item->has_amount = yyjson_is_int(amount);
 	item->amount_minor = yyjson_get_sint(amount);
 	if (item->has_amount)
@@ -125,7 +118,7 @@ static void take_waiting(struct closing *c, struct lacking *l, int64_t end_ms,
 
 		if (held->time_ms >= end_ms)
 			continue;
-		item = add(l, LACKING_WAITS);
+		item = add(c, l, LACKING_WAITS);
 		item->has_amount = held->has_amount_minor;
 		item->amount_minor = held->amount_minor;
 		item->currency = arena_str(c->session.memory, held->currency);
@@ -206,7 +199,7 @@ static struct str team_words(const struct closing *c, struct str team_id)
 
 static struct lacking_item *add_untaken(struct closing *c, struct lacking *l, int64_t amount_minor)
 {
-	struct lacking_item *item = add(l, LACKING_TAKER);
+	struct lacking_item *item = add(c, l, LACKING_TAKER);
 
 	item->has_amount = amount_minor != 0;
 	item->amount_minor = amount_minor;

@@ -3,8 +3,7 @@
  * Money that a month's statements lack: events that were refused or still wait for others, and
  * what a team won that has nobody to take it.
  *
- * Items live in the session's arena; the list is freed by lacking_release(). Failures are those of
- * the cluster and of Redis.
+ * The list lives in the session's arena. Failures are those of the cluster and of Redis.
  */
 #ifndef TALLY_TALLYCTL_LACKING_H
 #define TALLY_TALLYCTL_LACKING_H
@@ -25,7 +24,6 @@ struct lacking {
 	unsigned count, room;
 };
 
-void lacking_release(struct lacking *);
 /* Events of before the end of the month. */
 struct rc lacking_events(struct closing *, struct lacking *);
 /* Prizes and pools as they were decided; before that, teams that could not get any. */

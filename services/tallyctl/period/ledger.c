@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "common/base/hash.h"
-#include "common/base/memory.h"
 #include "common/host/connection.h"
 #include "events.h"
 
@@ -22,7 +21,7 @@ static void add_id(struct ledger *l, struct roll *roll, struct str id)
 	kept = arena_alloc(l->memory, sizeof(*kept));
 	*kept = arena_str(l->memory, id);
 	table_add(&roll->known, hash64(id), kept);
-	roll->items = memory_room(roll->items, roll->count, &roll->room, sizeof(*roll->items));
+	ARENA_ROOM(l->memory, roll->items, roll->count, roll->room);
 	roll->items[roll->count++] = *kept;
 }
 
@@ -78,8 +77,7 @@ static void add_closed(struct ledger *l, const struct message *m)
 	closed = envelope.event.data;
 	month = find_closed(l, closed->period);
 	if (!month) {
-		l->closed = memory_room(l->closed, l->closed_count, &l->closed_room,
-		                        sizeof(*l->closed));
+		ARENA_ROOM(l->memory, l->closed, l->closed_count, l->closed_room);
 		month = &l->closed[l->closed_count++];
 		*month = (struct closed_month){ arena_str(l->memory, closed->period),
 			                        envelope.event.time_ms, -1 };
@@ -137,21 +135,14 @@ struct rc ledger_read(struct session *session, struct ledger *l)
 	return OK;
 }
 
-static void roll_release(struct roll *roll)
-{
-	table_release(&roll->known);
-	free(roll->items);
-}
-
 void ledger_release(struct ledger *l)
 {
 	if (!l->store)
 		return;
 	reference_store_free(l->store);
-	roll_release(&l->payees);
-	roll_release(&l->teams);
-	roll_release(&l->contests);
-	free(l->closed);
+	table_release(&l->payees.known);
+	table_release(&l->teams.known);
+	table_release(&l->contests.known);
 }
 
 struct rc ledger_month(const char *word, int32_t *first_day)

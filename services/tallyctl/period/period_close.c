@@ -13,7 +13,6 @@
 #include "services/tallyctl/period/closing.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "common/base/timestamp.h"
 #include "common/host/connection.h"
@@ -168,13 +167,26 @@ struct outcome {
 	int64_t settled_minor, carried_minor;
 };
 
-static void say(struct closing *c, struct lacking *lacking, const struct outcome *outcome)
+/* The month is closed also where nobody may read the dead letters. */
+static void look_for_lacking(struct closing *c, struct lacking *lacking)
+{
+	struct rc rc = lacking_events(c, lacking);
+
+	if (rc_ok(rc))
+		rc = lacking_takers(c, c->closed, lacking);
+	if (!rc_ok(rc))
+		fprintf(stderr, "what the statements lack is not known: %s\n", rc_text());
+}
+
+static void say(struct closing *c, const struct outcome *outcome)
 {
 	struct str currency = ledger_currency(&c->ledger, c->first_day);
 	struct json j = json_to(c->invocation->out);
+	struct lacking lacking = { .count = 0 };
 
+	look_for_lacking(c, &lacking);
 	if (!c->invocation->json) {
-		lacking_text(lacking, c->month, c->session.memory, c->invocation->out);
+		lacking_text(&lacking, c->month, c->session.memory, c->invocation->out);
 		buf_printf(
 			c->invocation->out,
 			"%.*s %s: %u statement%s, %.*s %.*s to pay out, %.*s carried forward\n",
@@ -192,23 +204,12 @@ static void say(struct closing *c, struct lacking *lacking, const struct outcome
 	json_put_str(&j, "currency", currency);
 	json_put_i64(&j, "settled", outcome->settled_minor);
 	json_put_i64(&j, "carried", outcome->carried_minor);
-	lacking_json(lacking, &j);
+	lacking_json(&lacking, &j);
 	json_end(&j);
 }
 
-/* The month is closed also where nobody may read the dead letters. */
-static void look_for_lacking(struct closing *c, struct lacking *lacking)
-{
-	struct rc rc = lacking_events(c, lacking);
-
-	if (rc_ok(rc))
-		rc = lacking_takers(c, c->closed, lacking);
-	if (!rc_ok(rc))
-		fprintf(stderr, "what the statements lack is not known: %s\n", rc_text());
-}
-
 /* What closing it now would come to, without its prizes and pools. */
-static struct rc foresee(struct closing *c, struct lacking *lacking)
+static struct rc foresee(struct closing *c)
 {
 	const struct roll *payees = &c->ledger.payees;
 	struct month_pay *pays =
@@ -228,37 +229,32 @@ static struct rc foresee(struct closing *c, struct lacking *lacking)
 		outcome.settled_minor += statement.settled_minor;
 		outcome.carried_minor += statement.carried_minor;
 	}
-	look_for_lacking(c, lacking);
-	say(c, lacking, &outcome);
+	say(c, &outcome);
 	return OK;
 }
 
-static struct rc close_all(struct closing *c, struct lacking *lacking)
+static struct rc close_all(struct closing *c)
 {
 	struct outcome outcome = { .words = c->already ? "was closed before" : "is closed" };
 	struct statements statements = { .count = 0 };
-	struct rc rc;
 
 	while (!c->closed) { /* again if a contest or pool was published meanwhile */
 		TRY(decide_contests(c));
 		TRY(close_month(c));
 	}
-	rc = rc_within(issue_statements(c, &statements),
-	               "%.*s is closed, but not all statements are issued: run it again",
-	               STR_ARG(c->month));
+	TRY(rc_within(issue_statements(c, &statements),
+	              "%.*s is closed, but not all statements are issued: run it again",
+	              STR_ARG(c->month)));
 	outcome.statements = statements.count;
 	for (unsigned i = 0; i < statements.count; i++) {
 		outcome.settled_minor += statements.items[i].settled_minor;
 		outcome.carried_minor += statements.items[i].carried_minor;
 	}
-	free(statements.items);
-	TRY(rc);
-	look_for_lacking(c, lacking);
-	say(c, lacking, &outcome);
+	say(c, &outcome);
 	return OK;
 }
 
-static struct rc run(struct closing *c, struct lacking *lacking)
+static struct rc run(struct closing *c)
 {
 	struct invocation *invocation = c->invocation;
 	bool dry = invocation_has(invocation, "--dry-run");
@@ -280,9 +276,7 @@ static struct rc run(struct closing *c, struct lacking *lacking)
 	if (!c->already)
 		TRY(wait_for_inputs(c));
 	c->closed = c->already;
-	if (dry)
-		return foresee(c, lacking);
-	return close_all(c, lacking);
+	return dry ? foresee(c) : close_all(c);
 }
 
 const struct flag period_close_flags[] = {
@@ -297,12 +291,10 @@ const struct flag period_close_flags[] = {
 struct rc command_period_close(struct invocation *invocation)
 {
 	struct closing *c = arena_zalloc(invocation->memory, sizeof(*c));
-	struct lacking lacking = { .count = 0 };
 	struct rc rc;
 
 	c->invocation = invocation;
-	rc = run(c, &lacking);
-	lacking_release(&lacking);
+	rc = run(c);
 	ledger_release(&c->ledger);
 	session_close(&c->session);
 	return rc;

@@ -6,7 +6,6 @@
  * spreadsheet would take for a formula gets an apostrophe in front.
  */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "common/base/timestamp.h"
 #include "common/domain/payee.h"
@@ -101,8 +100,6 @@ static struct rc read_statements(struct payroll *p, const struct closed_month *c
 	for (int tries = 0; tries < 2; tries++) {
 		if (tries > 0)
 			TRY(wait_for_workers(p, &commissions));
-		free(p->statements.items);
-		p->statements = (struct statements){ .count = 0 };
 		TRY(statements_read(&p->session, &p->ledger, &commissions, closed->period,
 		                    &p->statements));
 		if (p->statements.whole && p->statements.count >= closed->statements)
@@ -189,7 +186,6 @@ struct rc command_payroll(struct invocation *invocation)
 	struct payroll p = { .invocation = invocation };
 	struct rc rc = run(&p);
 
-	free(p.statements.items);
 	ledger_release(&p.ledger);
 	session_close(&p.session);
 	return rc;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/tallyctl/statement/statements.h"
 
-#include "common/base/memory.h"
 #include "services/tallyctl/explain/explain.h"
 
 #define AT_ONCE 500 /* keys of one question */
@@ -13,7 +12,7 @@ static struct rc take_statement(struct session *session, const struct redis_ask 
 
 	if (value->count == 0)
 		return OK;
-	out->items = memory_room(out->items, out->count, &out->room, sizeof(*out->items));
+	ARENA_ROOM(session->memory, out->items, out->count, out->room);
 	statement = &out->items[out->count++];
 	if (!data_decode(&statement_issued_type, value->items[0], statement, session->memory))
 		return rc_fail(RC_DATA, "%.*s in Redis is not what this build reads",

@@ -11,7 +11,7 @@
 #include "events.h"
 #include "services/tallyctl/period/ledger.h"
 
-/* Those of the month, by payee; the caller frees the list. */
+/* Those of the month, by payee. */
 struct statements {
 	struct statement_issued *items;
 	unsigned count, room;

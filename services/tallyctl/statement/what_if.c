@@ -81,8 +81,7 @@ static void note_published(void *self, struct str id, const void *record)
 	struct asking *a = self;
 
 	(void)id;
-	a->published = memory_room(a->published, a->published_count, &a->published_room,
-	                           sizeof(*a->published));
+	ARENA_ROOM(a->session.memory, a->published, a->published_count, a->published_room);
 	a->published[a->published_count++] =
 		arena_str(a->session.memory, ((const struct plan_defined *)record)->plan_id);
 }
@@ -511,7 +510,6 @@ struct rc command_what_if(struct invocation *invocation)
 	arena_release(&a->scratch);
 	table_release(&a->known);
 	free(a->payees);
-	free(a->published);
 	ledger_release(&a->ledger);
 	reference_set_release(&a->set);
 	session_close(&a->session);
