@@ -212,12 +212,11 @@ static void say(struct closing *c, const struct outcome *outcome)
 static struct rc foresee(struct closing *c)
 {
 	const struct roll *payees = &c->ledger.payees;
-	struct month_pay *pays =
-		arena_alloc(c->session.memory, (payees->count + 1) * sizeof(*pays));
+	struct month_pay *pays;
 	struct outcome outcome = { .words = "can be closed" };
 
 	TRY(month_pay_read(&c->session, &c->ledger, closing_fleet(c, "commissions"), c->first_day,
-	                   pays));
+	                   &pays));
 	for (unsigned i = 0; i < payees->count; i++) {
 		struct statement_issued statement = { .payable_minor = pays[i].payable_minor,
 			                              .brought_minor = pays[i].brought_minor };

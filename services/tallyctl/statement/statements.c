@@ -95,7 +95,7 @@ static struct rc take_month(struct session *session, const struct redis_value va
 }
 
 struct rc month_pay_read(struct session *session, const struct ledger *ledger,
-                         const struct fleet *commissions, int32_t first_day, struct month_pay *out)
+                         const struct fleet *commissions, int32_t first_day, struct month_pay **out)
 {
 	struct period_name month = period_of(PERIOD_MONTH, first_day);
 	struct period_name before = period_of(PERIOD_MONTH, first_day - 1);
@@ -104,6 +104,7 @@ struct rc month_pay_read(struct session *session, const struct ledger *ledger,
 	struct meta_row *metas =
 		arena_alloc(session->memory, (size_t)commissions->partitions * sizeof(*metas));
 
+	*out = arena_alloc(session->memory, ledger->payees.count * sizeof(**out));
 	for (unsigned first = 0; first < ledger->payees.count; first += AT_ONCE / ASKS) {
 		unsigned count = ledger->payees.count - first;
 
@@ -122,7 +123,7 @@ struct rc month_pay_read(struct session *session, const struct ledger *ledger,
 		if (!is_whole(metas, commissions->partitions))
 			return rc_fail(RC_TRY_AGAIN, "Redis is being rebuilt: run it again");
 		for (unsigned i = 0; i < count; i++)
-			TRY(take_month(session, &values[ASKS * i], &out[first + i]));
+			TRY(take_month(session, &values[ASKS * i], &(*out)[first + i]));
 	}
 	return OK;
 }

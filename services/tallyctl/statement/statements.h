@@ -30,7 +30,7 @@ struct month_pay {
 };
 /* One for each of the ledger's payees. RC_TRY_AGAIN: Redis does not have all of it. */
 struct rc month_pay_read(struct session *, const struct ledger *, const struct fleet *commissions,
-                         int32_t first_day, struct month_pay *out);
+                         int32_t first_day, struct month_pay **out);
 /* A number of a hash as Redis returns it; 0: it has none of this name. */
 int64_t hash_number(const struct redis_value *, struct str name);
 /* "4160.00": an amount with the currency's decimals, for other programs. */

@@ -46,6 +46,7 @@ struct asking {
 	struct session session;
 	struct reference_set set; /* the given plans */
 	struct ledger ledger;
+	struct fleet orders, credits;
 	struct str period; /* a month or a year */
 	bool year;
 	struct str *published; /* plan_ids */
@@ -258,7 +259,6 @@ static struct rc fold_all(struct asking *a, int which)
 {
 	const char *topic = connection_topic(a->session.config, "reference", a->session.memory);
 	struct pay_options how = { .to = a, .posted = take_posted };
-	struct fleet orders, credits;
 	int64_t next;
 	struct rc rc;
 
@@ -267,13 +267,9 @@ static struct rc fold_all(struct asking *a, int which)
 	rc = kafka_cluster_read(a->session.cluster, topic, 0, 0, take_reference, a, &next);
 	a->commissions = pay_fold_new(a->reference, &how);
 	if (rc_ok(rc))
-		rc = session_fleet(&a->session, worker_find(STR("orders")), &orders);
+		rc = fold_orders(a, &a->orders);
 	if (rc_ok(rc))
-		rc = session_fleet(&a->session, worker_find(STR("commissions")), &credits);
-	if (rc_ok(rc))
-		rc = fold_orders(a, &orders);
-	if (rc_ok(rc))
-		rc = fold_others(a, &credits);
+		rc = fold_others(a, &a->credits);
 	pay_fold_free(a->commissions);
 	reference_store_free(a->reference);
 	return rc;
@@ -300,15 +296,10 @@ static int64_t paid(const struct month_pay *pay, const struct draw_defined *draw
 }
 
 /* Also of those who earned nothing in the month, but are paid for another one. */
-static struct rc find_paid(struct asking *a, int32_t first_day)
+static void find_paid(struct asking *a, int32_t first_day, const struct month_pay *pays)
 {
 	const struct roll *payees = &a->ledger.payees;
-	struct month_pay *pays =
-		arena_alloc(a->session.memory, (payees->count + 1) * sizeof(*pays));
-	struct fleet commissions;
 
-	TRY(session_fleet(&a->session, worker_find(STR("commissions")), &commissions));
-	TRY(month_pay_read(&a->session, &a->ledger, &commissions, first_day, pays));
 	for (unsigned i = 0; i < payees->count; i++) {
 		struct earned *e = table_find(&a->known, hash64(payees->items[i]), is_payee,
 		                              &payees->items[i]);
@@ -322,7 +313,6 @@ static struct rc find_paid(struct asking *a, int32_t first_day)
 		e->paid_minor[THEN] =
 			paid(&pays[i], draw, e->amounts_minor[THEN] - e->amounts_minor[NOW]);
 	}
-	return OK;
 }
 
 /* What the statements of its months pay, from the debt of the year before on. */
@@ -348,15 +338,10 @@ static int64_t paid_in_year(const struct asking *a, const struct earned *e, int 
 	return paid_minor;
 }
 
-static struct rc find_paid_in_year(struct asking *a, int32_t first_day)
+static void find_paid_in_year(struct asking *a, int32_t first_day, const struct month_pay *pays)
 {
 	const struct roll *payees = &a->ledger.payees;
-	struct month_pay *pays =
-		arena_alloc(a->session.memory, (payees->count + 1) * sizeof(*pays));
-	struct fleet commissions;
 
-	TRY(session_fleet(&a->session, worker_find(STR("commissions")), &commissions));
-	TRY(month_pay_read(&a->session, &a->ledger, &commissions, first_day, pays));
 	for (unsigned i = 0; i < payees->count; i++) {
 		struct earned *e = earned_by(a, payees->items[i]);
 
@@ -364,7 +349,6 @@ static struct rc find_paid_in_year(struct asking *a, int32_t first_day)
 			e->paid_minor[which] =
 				paid_in_year(a, e, which, first_day, pays[i].brought_minor);
 	}
-	return OK;
 }
 
 static void put_line(const struct asking *a, const struct earned *e, struct str currency)
@@ -467,6 +451,7 @@ static struct rc read_period(struct asking *a, int32_t *first_day)
 static struct rc run(struct asking *a)
 {
 	struct invocation *invocation = a->invocation;
+	struct month_pay *pays;
 	struct str currency;
 	int32_t first_day = 0;
 
@@ -478,9 +463,15 @@ static struct rc run(struct asking *a)
 	TRY(reference_set_read(&a->set, invocation->words, invocation->word_count));
 	TRY(check_given(a));
 	TRY(ledger_read(&a->session, &a->ledger));
+	TRY(session_fleet(&a->session, worker_find(STR("orders")), &a->orders));
+	TRY(session_fleet(&a->session, worker_find(STR("commissions")), &a->credits));
 	TRY(fold_all(a, NOW));
 	TRY(fold_all(a, THEN));
-	TRY(a->year ? find_paid_in_year(a, first_day) : find_paid(a, first_day));
+	TRY(month_pay_read(&a->session, &a->ledger, &a->credits, first_day, &pays));
+	if (a->year)
+		find_paid_in_year(a, first_day, pays);
+	else
+		find_paid(a, first_day, pays);
 	if (a->payee_count)
 		qsort(a->payees, a->payee_count, sizeof(void *), by_payee);
 	currency = ledger_currency(&a->ledger, first_day);
