@@ -4,104 +4,80 @@
 #include <stdlib.h>
 
 #include "common/base/hash.h"
-#include "common/base/memory.h"
 #include "services/orders/crediting.h"
 
 void amounts_init(struct amounts *a)
 {
-	*a = (struct amounts){ .month_count = 0 };
+	*a = (struct amounts){ .months.count = 0 };
 	arena_init(&a->memory, 65536);
-	table_init(&a->by_month);
-	table_init(&a->by_late);
-	table_init(&a->by_team);
+	buf_init(&a->key, &a->memory);
+	table_init(&a->months.by_key);
+	table_init(&a->lates.by_key);
+	table_init(&a->moves.by_key);
 }
 
 void amounts_release(struct amounts *a)
 {
-	free(a->months);
-	free(a->lates);
-	free(a->moves);
-	table_release(&a->by_month);
-	table_release(&a->by_late);
-	table_release(&a->by_team);
+	table_release(&a->months.by_key);
+	table_release(&a->lates.by_key);
+	table_release(&a->moves.by_key);
 	arena_release(&a->memory);
 }
 
 /* ---- rows ------------------------------------------------------------------------------- */
 
-static bool same_amount(const void *item, const void *key)
+static bool has_key(const void *row, const void *key)
 {
-	const struct amount *a = item, *b = key;
-
-	return str_eq(a->month, b->month) && str_eq(a->payee_id, b->payee_id);
+	return str_eq(*(const struct str *)row, *(const struct str *)key);
 }
 
-static bool same_late(const void *item, const void *key)
+/* The row with these names; a new one has nothing but its key. */
+static void *row_of(struct amounts *a, struct rows *rows, size_t size, const struct str *names,
+                    unsigned count)
 {
-	const struct late *a = item, *b = key;
+	struct str key, *row;
 
-	return str_eq(a->earned, b->earned) && str_eq(a->paid, b->paid) &&
-	       str_eq(a->payee_id, b->payee_id);
-}
-
-static bool same_move(const void *item, const void *key)
-{
-	const struct move *a = item, *b = key;
-
-	return str_eq(a->from, b->from) && str_eq(a->to, b->to);
+	buf_clear(&a->key);
+	for (unsigned i = 0; i < count; i++) {
+		buf_put(&a->key, names[i]);
+		buf_put_char(&a->key, '\0');
+	}
+	key = buf_str(&a->key);
+	row = table_find(&rows->by_key, hash64(key), has_key, &key);
+	if (!row) {
+		row = arena_zalloc(&a->memory, size);
+		*row = arena_str(&a->memory, key);
+		table_add(&rows->by_key, hash64(key), row);
+		ARENA_ROOM(&a->memory, rows->items, rows->count, rows->room);
+		rows->items[rows->count++] = row;
+	}
+	return row;
 }
 
 struct amount *amounts_month(struct amounts *a, struct str payee_id, struct str month)
 {
-	struct amount key = { .payee_id = payee_id, .month = month }, *found;
-	uint64_t hash = hash64_with(hash64(payee_id), month);
+	struct amount *row =
+		row_of(a, &a->months, sizeof(*row), (struct str[]){ payee_id, month }, 2);
 
-	found = table_find(&a->by_month, hash, same_amount, &key);
-	if (found)
-		return found;
-	found = arena_zalloc(&a->memory, sizeof(*found));
-	found->payee_id = arena_str(&a->memory, payee_id);
-	found->month = arena_str(&a->memory, month);
-	table_add(&a->by_month, hash, found);
-	a->months = memory_room(a->months, a->month_count, &a->month_room, sizeof(void *));
-	a->months[a->month_count++] = found;
-	return found;
+	if (!row->payee_id.ptr) {
+		row->payee_id = arena_str(&a->memory, payee_id);
+		row->month = arena_str(&a->memory, month);
+	}
+	return row;
 }
 
 void amounts_late(struct amounts *a, struct str payee_id, struct str earned, struct str paid,
                   int64_t amount_minor)
 {
-	struct late key = { .payee_id = payee_id, .earned = earned, .paid = paid }, *found;
-	uint64_t hash = hash64_with(hash64_with(hash64(payee_id), earned), paid);
+	struct late *row =
+		row_of(a, &a->lates, sizeof(*row), (struct str[]){ payee_id, earned, paid }, 3);
 
-	found = table_find(&a->by_late, hash, same_late, &key);
-	if (!found) {
-		found = arena_zalloc(&a->memory, sizeof(*found));
-		found->payee_id = arena_str(&a->memory, payee_id);
-		found->earned = arena_str(&a->memory, earned);
-		found->paid = arena_str(&a->memory, paid);
-		table_add(&a->by_late, hash, found);
-		a->lates = memory_room(a->lates, a->late_count, &a->late_room, sizeof(void *));
-		a->lates[a->late_count++] = found;
+	if (!row->payee_id.ptr) {
+		row->payee_id = arena_str(&a->memory, payee_id);
+		row->earned = arena_str(&a->memory, earned);
+		row->paid = arena_str(&a->memory, paid);
 	}
-	found->amount_minor += amount_minor;
-}
-
-static struct move *move_of(struct amounts *a, struct str from, struct str to)
-{
-	struct move key = { .from = from, .to = to }, *found;
-	uint64_t hash = hash64_with(hash64(from), to);
-
-	found = table_find(&a->by_team, hash, same_move, &key);
-	if (found)
-		return found;
-	found = arena_zalloc(&a->memory, sizeof(*found));
-	found->from = arena_str(&a->memory, from);
-	found->to = arena_str(&a->memory, to);
-	table_add(&a->by_team, hash, found);
-	a->moves = memory_room(a->moves, a->move_count, &a->move_room, sizeof(void *));
-	a->moves[a->move_count++] = found;
-	return found;
+	row->amount_minor += amount_minor;
 }
 
 void amounts_move(struct amounts *a, const struct order *then, const struct order *now)
@@ -116,60 +92,51 @@ void amounts_move(struct amounts *a, const struct order *then, const struct orde
 
 		if (str_eq(from, to))
 			continue;
-		move = move_of(a, from, to);
-		move->shares++;
+		move = row_of(a, &a->moves, sizeof(*move), (struct str[]){ from, to }, 2);
+		if (move->shares++ == 0) {
+			move->from = arena_str(&a->memory, from);
+			move->to = arena_str(&a->memory, to);
+		}
 		move->net_minor += shares_minor[i];
 	}
 }
 
 /* ---- the order of the answer ---------------------------------------------------------------- */
 
-static int compare_amounts(const void *a, const void *b)
+static int by_key(const void *a, const void *b)
 {
-	const struct amount *x = *(struct amount *const *)a, *y = *(struct amount *const *)b;
-	int order = str_cmp(x->payee_id, y->payee_id);
+	const struct str *x = *(void *const *)a, *y = *(void *const *)b;
 
-	return order ? order : str_cmp(x->month, y->month);
+	return str_cmp(*x, *y);
 }
 
-static int compare_lates(const void *a, const void *b)
+static void sort(struct rows *rows)
 {
-	const struct late *x = *(struct late *const *)a, *y = *(struct late *const *)b;
-	int order = str_cmp(x->payee_id, y->payee_id);
-
-	order = order ? order : str_cmp(x->earned, y->earned);
-	return order ? order : str_cmp(x->paid, y->paid);
-}
-
-static int compare_moves(const void *a, const void *b)
-{
-	const struct move *x = *(struct move *const *)a, *y = *(struct move *const *)b;
-	int order = str_cmp(x->from, y->from);
-
-	return order ? order : str_cmp(x->to, y->to);
+	if (rows->count)
+		qsort(rows->items, rows->count, sizeof(*rows->items), by_key);
 }
 
 static void drop_unchanged(struct amounts *a)
 {
 	unsigned months = 0, lates = 0;
 
-	for (unsigned i = 0; i < a->month_count; i++)
-		if (a->months[i]->now_minor != a->months[i]->then_minor)
-			a->months[months++] = a->months[i];
-	for (unsigned i = 0; i < a->late_count; i++)
-		if (a->lates[i]->amount_minor != 0)
-			a->lates[lates++] = a->lates[i];
-	a->month_count = months;
-	a->late_count = lates;
+	for (unsigned i = 0; i < a->months.count; i++) {
+		struct amount *month = a->months.items[i];
+
+		if (month->now_minor != month->then_minor)
+			a->months.items[months++] = month;
+	}
+	for (unsigned i = 0; i < a->lates.count; i++)
+		if (((const struct late *)a->lates.items[i])->amount_minor != 0)
+			a->lates.items[lates++] = a->lates.items[i];
+	a->months.count = months;
+	a->lates.count = lates;
 }
 
 void amounts_sort(struct amounts *a)
 {
 	drop_unchanged(a);
-	if (a->month_count)
-		qsort(a->months, a->month_count, sizeof(void *), compare_amounts);
-	if (a->late_count)
-		qsort(a->lates, a->late_count, sizeof(void *), compare_lates);
-	if (a->move_count)
-		qsort(a->moves, a->move_count, sizeof(void *), compare_moves);
+	sort(&a->months);
+	sort(&a->lates);
+	sort(&a->moves);
 }

@@ -10,32 +10,40 @@
 #include "common/base/table.h"
 #include "events.h"
 
+/* Each row begins with its key: the texts that name it, each with a zero byte behind it. */
+
 /* What somebody is paid in a month. */
 struct amount {
+	struct str key;
 	struct str payee_id, month;    /* "2026-03" */
 	int64_t now_minor, then_minor; /* as it stands; as it will be */
 };
 
 /* Of a difference, what belongs to another month than the one that pays it. */
 struct late {
+	struct str key;
 	struct str payee_id, earned, paid; /* months */
 	int64_t amount_minor;
 };
 
 struct move {
+	struct str key;
 	struct str from, to; /* teams */
 	int64_t shares;      /* of orders */
 	int64_t net_minor;   /* collected and kept */
 };
 
+/* Of one of these types; sorted by amounts_sort(). */
+struct rows {
+	struct table by_key;
+	void **items;
+	unsigned count, room;
+};
+
 struct amounts {
 	struct arena memory;
-	struct table by_month, by_late, by_team;
-	/* Sorted by amounts_sort(). */
-	struct amount **months;
-	struct late **lates;
-	struct move **moves;
-	unsigned month_count, late_count, move_count, month_room, late_room, move_room;
+	struct buf key; /* the one that is looked for */
+	struct rows months, lates, moves;
 };
 
 void amounts_init(struct amounts *);

@@ -22,11 +22,11 @@ static void put_months(const struct answer *a, struct invocation *to)
 {
 	struct buf *out = to->out;
 
-	if (a->amounts->month_count)
+	if (a->amounts->months.count)
 		buf_printf(out, "\n%-24s %-8s %16s %16s %16s\n", "person", "paid in", "now", "then",
 		           "difference");
-	for (unsigned i = 0; i < a->amounts->month_count; i++) {
-		const struct amount *m = a->amounts->months[i];
+	for (unsigned i = 0; i < a->amounts->months.count; i++) {
+		const struct amount *m = a->amounts->months.items[i];
 		int64_t more_minor = m->then_minor - m->now_minor;
 
 		buf_printf(out, "%-24.*s %-8.*s %16.*s %16.*s %16.*s\n", STR_ARG(m->payee_id),
@@ -35,13 +35,13 @@ static void put_months(const struct answer *a, struct invocation *to)
 		           STR_ARG(amount_text(to->memory, m->then_minor, a->currency)),
 		           STR_ARG(amount_text(to->memory, more_minor, a->currency)));
 	}
-	if (a->amounts->late_count)
+	if (a->amounts->lates.count)
 		buf_printf(out,
 		           "\nof these differences, earned in another month\n%-24s %-8s %-8s "
 		           "%16s\n",
 		           "person", "earned", "paid in", "difference");
-	for (unsigned i = 0; i < a->amounts->late_count; i++) {
-		const struct late *l = a->amounts->lates[i];
+	for (unsigned i = 0; i < a->amounts->lates.count; i++) {
+		const struct late *l = a->amounts->lates.items[i];
 
 		buf_printf(out, "%-24.*s %-8.*s %-8.*s %16.*s\n", STR_ARG(l->payee_id),
 		           STR_ARG(l->earned), STR_ARG(l->paid),
@@ -53,11 +53,11 @@ static void put_moves(const struct answer *a, struct invocation *to)
 {
 	struct buf *out = to->out;
 
-	if (a->amounts->move_count)
+	if (a->amounts->moves.count)
 		buf_printf(out, "\n%-24s %-24s %8s %16s\n", "from team", "to team", "orders",
 		           "collected");
-	for (unsigned i = 0; i < a->amounts->move_count; i++) {
-		const struct move *m = a->amounts->moves[i];
+	for (unsigned i = 0; i < a->amounts->moves.count; i++) {
+		const struct move *m = a->amounts->moves.items[i];
 
 		buf_printf(out, "%-24.*s %-24.*s %8" PRId64 " %16.*s\n", STR_ARG(m->from),
 		           STR_ARG(m->to), m->shares,
@@ -88,8 +88,8 @@ static void put_text(const struct answer *a, struct invocation *to)
 static void put_month_list(const struct amounts *amounts, struct json *j)
 {
 	json_put_open(j, "months", '[');
-	for (unsigned i = 0; i < amounts->month_count; i++) {
-		const struct amount *m = amounts->months[i];
+	for (unsigned i = 0; i < amounts->months.count; i++) {
+		const struct amount *m = amounts->months.items[i];
 
 		json_open(j, '{');
 		json_put_str(j, "payee_id", m->payee_id);
@@ -100,8 +100,8 @@ static void put_month_list(const struct amounts *amounts, struct json *j)
 	}
 	json_close(j, ']');
 	json_put_open(j, "earned", '[');
-	for (unsigned i = 0; i < amounts->late_count; i++) {
-		const struct late *l = amounts->lates[i];
+	for (unsigned i = 0; i < amounts->lates.count; i++) {
+		const struct late *l = amounts->lates.items[i];
 
 		json_open(j, '{');
 		json_put_str(j, "payee_id", l->payee_id);
@@ -116,8 +116,8 @@ static void put_month_list(const struct amounts *amounts, struct json *j)
 static void put_team_list(const struct amounts *amounts, struct json *j)
 {
 	json_put_open(j, "teams", '[');
-	for (unsigned i = 0; i < amounts->move_count; i++) {
-		const struct move *m = amounts->moves[i];
+	for (unsigned i = 0; i < amounts->moves.count; i++) {
+		const struct move *m = amounts->moves.items[i];
 
 		json_open(j, '{');
 		json_put_str(j, "from", m->from);

@@ -224,8 +224,8 @@ void preview_free(struct preview *p)
 
 const struct amounts *preview_end(struct preview *p)
 {
-	for (unsigned i = 0; i < p->amounts.month_count; i++) {
-		struct amount *amount = p->amounts.months[i];
+	for (unsigned i = 0; i < p->amounts.months.count; i++) {
+		struct amount *amount = p->amounts.months.items[i];
 
 		arena_clear(&p->block);
 		amount->then_minor = pay_fold_payable(
