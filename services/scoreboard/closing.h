@@ -46,6 +46,9 @@ bool month_of_name(struct str name, int32_t *day);
 void bonus_send(const struct reference *, struct str kind, int64_t at_ms, struct bonus,
                 struct effects *);
 
+/* As in force when the period ends; NULL: there is none for periods of this kind (contest.c). */
+const struct contest_defined *contest_of(const struct reference *, struct str contest_id,
+                                         const struct ending *);
 /* A score that was handed in (contest.c). */
 void contest_read(struct str contest_id, struct str period, struct reads *);
 struct verdict contest_take(const struct call *, struct view *);

@@ -148,8 +148,8 @@ static void rank_all(const struct contest_defined *defined, const struct contest
 
 /* ---- decisions ------------------------------------------------------------------- */
 
-static const struct contest_defined *contest_of(const struct reference *ref, struct str contest_id,
-                                                const struct ending *ending)
+const struct contest_defined *contest_of(const struct reference *ref, struct str contest_id,
+                                         const struct ending *ending)
 {
 	const struct contest_defined *defined = reference_contest(ref, contest_id, ending->last_ms);
 	enum period_kind kind;

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/tallyctl/letter.h"
 
-#include <time.h>
-
+#include "common/adapters/system_clock.h"
 #include "common/base/hash.h"
 #include "common/base/limits.h"
-#include "common/base/timestamp.h"
 #include "common/base/uuid.h"
 #include "common/codec/message.h"
 
@@ -14,10 +12,7 @@
 
 int64_t letter_now_ms(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return (int64_t)now.tv_sec * MS_PER_SECOND + now.tv_nsec / 1000000;
+	return system_wall_ms();
 }
 
 /* A UUID over the type and what is said. */

@@ -2,7 +2,6 @@
 #include "services/tallyctl/words.h"
 
 #include "common/base/limits.h"
-#include "common/base/timestamp.h"
 #include "services/fold.h"
 
 #define KEY_PARTS_MOST 4 /* of them are ids: a board's key has the most */
@@ -25,19 +24,16 @@ struct rc words_check(struct str word)
 /* PERIOD_KINDS: it is none. */
 static enum period_kind kind_of(struct str word)
 {
-	int64_t year;
-	int32_t first;
+	int32_t next_day;
 
-	if (word.len < 4 || !str_to_i64(str_of(word.ptr, 4), &year) || year < 1 || year > 9998)
+	if (!period_next_day(word, &next_day))
 		return PERIOD_KINDS;
-	first = days_from_civil((struct civil_date){ (int32_t)year, 1, 1 });
-	for (enum period_kind kind = PERIOD_DAY; kind < PERIOD_KINDS; kind++)
-		for (int32_t day = first - 4; day < first + 371; day++) {
-			struct period_name name = period_of(kind, day);
+	for (enum period_kind kind = PERIOD_DAY; kind < PERIOD_KINDS; kind++) {
+		struct period_name name = period_of(kind, next_day - 1);
 
-			if (str_eq(period_str(&name), word))
-				return kind;
-		}
+		if (str_eq(period_str(&name), word))
+			return kind;
+	}
 	return PERIOD_KINDS;
 }
 

@@ -233,11 +233,9 @@ static struct rc find_pool(struct closing *c, struct str team_id, bool decided, 
 static bool teams_enter(const struct closing *c, struct str contest_id, const struct ending *ending)
 {
 	const struct contest_defined *defined =
-		reference_contest(&c->ledger.reference, contest_id, ending->last_ms);
-	enum period_kind kind;
+		contest_of(&c->ledger.reference, contest_id, ending);
 
-	return defined && str_eq(defined->entrants, STR("teams")) &&
-	       period_kind_parse(defined->period, &kind) && kind == ending->kind;
+	return defined && str_eq(defined->entrants, STR("teams"));
 }
 
 static bool teams_compete(const struct closing *c)

@@ -22,7 +22,6 @@
 struct top {
 	struct invocation *invocation;
 	struct session session;
-	struct clock clock;
 	struct fleet fleets[FLEETS_MOST];
 	unsigned count;
 	struct top_look looks[2];    /* in turn */
@@ -59,8 +58,7 @@ static struct rc look(struct top *t)
 	struct arena *arena = &t->memory[t->number % 2];
 
 	arena_clear(arena);
-	*now = (struct top_look){ .now_ms = t->clock.now_ms(t->clock.self),
-		                  .wall_ms = t->clock.wall_ms(t->clock.self) };
+	*now = (struct top_look){ .now_ms = system_now_ms(), .wall_ms = system_wall_ms() };
 	TRY(progress_look(&t->session, t->fleets, t->count, arena, &now->progress));
 	progress_owners(&t->session, t->fleets, t->count, arena, &now->progress, now->members);
 	note_moves(t, now);
@@ -95,7 +93,7 @@ static void paint(struct top *t)
 static void say_trouble(struct top *t, struct buf *out)
 {
 	struct json j = json_to(out);
-	int64_t now_ms = t->clock.wall_ms(t->clock.self);
+	int64_t now_ms = system_wall_ms();
 	char time[24];
 
 	if (!t->invocation->json) {
@@ -157,7 +155,6 @@ static struct rc top(struct top *t)
 	TRY(invocation_no_words(invocation));
 	TRY(invocation_int(invocation, "--interval", 1, 3600, INTERVAL_S, &interval_s));
 	TRY(invocation_worker(invocation, &only));
-	system_clock_port(&t->clock);
 	t->terminal = isatty(STDOUT_FILENO) && !invocation->json;
 	TRY(session_open(&t->session, invocation));
 	TRY(session_fleets(&t->session, only, t->fleets, &t->count));
