@@ -237,26 +237,26 @@ bool progress_row_has_reached(const struct progress_row *row, int64_t end)
 	return progress_row_is_settled(row) || row->meta.cursor >= end;
 }
 
-static bool has_reached(const struct progress *progress, const int64_t *ends)
+static bool has_reached(const struct progress *now, const struct progress *first)
 {
-	for (unsigned i = 0; i < progress->count; i++)
-		if (!progress_row_has_reached(&progress->rows[i], ends[i]))
+	for (unsigned i = 0; i < now->count; i++)
+		if (!progress_row_has_reached(&now->rows[i], first->rows[i].log_end))
 			return false;
 	return true;
 }
 
-static struct rc reach(struct session *session, const struct fleet *fleets, unsigned count,
-                       int64_t until_ms, struct arena *arena)
+struct rc progress_reach(struct session *session, const struct fleet *fleets, unsigned count,
+                         int64_t until_ms)
 {
-	struct progress progress;
-	struct arena looks;
-	struct rc rc = progress_look(session, fleets, count, arena, &progress);
-	int64_t *ends = arena_alloc(arena, (progress.count + 1) * sizeof(*ends));
+	struct progress first, now;
+	struct arena kept, looks;
+	struct rc rc;
 
-	for (unsigned i = 0; rc_ok(rc) && i < progress.count; i++)
-		ends[i] = progress.rows[i].log_end;
+	arena_init(&kept, 65536);
 	arena_init(&looks, 65536);
-	while (rc_ok(rc) && !has_reached(&progress, ends)) {
+	rc = progress_look(session, fleets, count, &kept, &first);
+	now = first;
+	while (rc_ok(rc) && !has_reached(&now, &first)) {
 		if (!progress_wait(until_ms)) {
 			rc = rc_fail(RC_TRY_AGAIN,
 			             "timeout: what had come in is not processed; are all workers "
@@ -264,20 +264,9 @@ static struct rc reach(struct session *session, const struct fleet *fleets, unsi
 			break;
 		}
 		arena_clear(&looks);
-		rc = progress_look(session, fleets, count, &looks, &progress);
+		rc = progress_look(session, fleets, count, &looks, &now);
 	}
 	arena_release(&looks);
-	return rc;
-}
-
-struct rc progress_reach(struct session *session, const struct fleet *fleets, unsigned count,
-                         int64_t until_ms)
-{
-	struct arena arena;
-	struct rc rc;
-
-	arena_init(&arena, 65536);
-	rc = reach(session, fleets, count, until_ms, &arena);
-	arena_release(&arena);
+	arena_release(&kept);
 	return rc;
 }
