@@ -67,29 +67,12 @@ static const int64_t *const_places(const struct figures *figures)
 	return (const int64_t *)(const void *)figures;
 }
 
-struct str money_name(enum money money)
-{
-	must(money < MONEY_NONE);
-	return money_figures[money].name;
-}
-
-bool money_parse(struct str name, enum money *money)
-{
-	for (enum money m = 0; m < MONEY_NONE; m++) {
-		if (str_eq(money_figures[m].name, name)) {
-			*money = m;
-			return true;
-		}
-	}
-	return false;
-}
-
 struct str ranked_name(unsigned ranked)
 {
 	must(ranked < RANKED_FIGURES);
 	if (ranked == RANKED_NET)
 		return STR("net");
-	return ranked == RANKED_VISITS ? STR("visits_valid") : money_name((enum money)ranked);
+	return ranked == RANKED_VISITS ? STR("visits_valid") : money_figures[ranked].name;
 }
 
 bool ranked_parse(struct str name, unsigned *ranked)
@@ -127,7 +110,8 @@ bool lead_figures_fit(const struct lead_figures *a, const struct lead_figures *b
 	                LEAD_SUMS);
 }
 
-static void add_up(struct figures *into, const struct figures *change)
+/* Not asked again whether they fit: on the hot path that would be a tenth of the work. */
+void figures_add(struct figures *into, const struct figures *change)
 {
 	int64_t *sums = places(into);
 	const int64_t *more = const_places(change);
@@ -136,12 +120,6 @@ static void add_up(struct figures *into, const struct figures *change)
 		sums[i] += more[i];
 	for (unsigned i = SUMS; i < FIGURES; i++)
 		sums[i] = sums[i] > more[i] ? sums[i] : more[i];
-}
-
-/* Not asked again whether they fit: on the hot path that would be a tenth of the work. */
-void figures_add(struct figures *into, const struct figures *change)
-{
-	add_up(into, change);
 }
 
 void lead_figures_add(struct lead_figures *into, const struct lead_figures *change)
@@ -178,12 +156,6 @@ int64_t figures_money(const struct figures *figures, enum money money)
 	return const_places(figures)[money_figures[money].amount];
 }
 
-int64_t figures_instant(const struct figures *figures, enum money money)
-{
-	must(money < MONEY_RANKED);
-	return const_places(figures)[money_figures[money].at];
-}
-
 int64_t ranked_score(unsigned ranked, const struct figures *sales, const struct lead_figures *leads)
 {
 	int64_t net;
@@ -198,9 +170,12 @@ int64_t ranked_score(unsigned ranked, const struct figures *sales, const struct 
 int64_t ranked_instant(unsigned ranked, const struct figures *sales,
                        const struct lead_figures *leads)
 {
+	unsigned money = ranked == RANKED_NET ? MONEY_COLLECTED : ranked;
+
 	if (ranked == RANKED_VISITS)
 		return leads->visits_valid_at;
-	return figures_instant(sales, ranked == RANKED_NET ? MONEY_COLLECTED : (enum money)ranked);
+	must(money < MONEY_RANKED);
+	return const_places(sales)[money_figures[money].at];
 }
 
 /* The first `sums` fields are what adds up; the others are instants. */
@@ -271,7 +246,7 @@ bool measure_add(void *into, const void *row, struct arena *arena)
 	    (sum->contacts && more->contacts &&
 	     !contact_figures_fit(sum->contacts, more->contacts)))
 		return false;
-	add_up(&sum->figures, &more->figures);
+	figures_add(&sum->figures, &more->figures);
 	if (more->leads) {
 		if (!sum->leads)
 			sum->leads = arena_zalloc(arena, sizeof(*sum->leads));

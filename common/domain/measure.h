@@ -32,11 +32,6 @@ enum money {
 	MONEY_NONE, /* counts only */
 };
 
-/* "order_amount" */
-struct str money_name(enum money);
-/* False: no such figure. */
-bool money_parse(struct str name, enum money *);
-
 /* What boards rank by, in the order of the bits of struct boards: the money figures before
  * MONEY_RANKED, then visits_valid and net. */
 #define RANKED_VISITS MONEY_RANKED
@@ -62,8 +57,6 @@ void lead_figures_add(struct lead_figures *into, const struct lead_figures *chan
 bool contact_figures_fit(const struct contact_figures *a, const struct contact_figures *b);
 void contact_figures_add(struct contact_figures *into, const struct contact_figures *change);
 int64_t figures_money(const struct figures *, enum money);
-/* When a ranked figure last changed; 0: not said. */
-int64_t figures_instant(const struct figures *, enum money);
 /* The figure with this name, of sales or of leads, or `net` = collected - refunded; false: there is
  * none. */
 bool figure_named(struct str name, const struct figures *, const struct lead_figures *,

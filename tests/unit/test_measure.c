@@ -281,15 +281,9 @@ static void money_by_name(void **state)
 		                   .refunded_minor = 10,
 		                   .orders = 11 };
 	struct figures ranked = figures_ranked(&figures);
-	enum money money;
 	unsigned board;
 
 	(void)state;
-	for (enum money m = 0; m < MONEY_NONE; m++) {
-		assert_true(money_parse(money_name(m), &money));
-		assert_int_equal(money, m);
-	}
-	assert_false(money_parse(STR("orders"), &money));
 	assert_true(ranked_parse(STR("visits_valid"), &board));
 	assert_int_equal(board, RANKED_VISITS);
 	assert_true(str_eq(ranked_name(MONEY_COLLECTED), STR("collected")));
