@@ -8,12 +8,6 @@
 
 /* ---- prices --------------------------------------------------------------- */
 
-const struct product_defined *reference_product(const struct reference *ref, struct str product_id,
-                                                int64_t at_ms)
-{
-	return store_record(ref, KIND_PRODUCT, product_id, at_ms);
-}
-
 bool reference_has_floors(const struct reference *ref)
 {
 	return ref->store->floors_offset >= 0 && ref->store->floors_offset <= ref->pin;
@@ -22,7 +16,7 @@ bool reference_has_floors(const struct reference *ref)
 int64_t reference_floor(const struct reference *ref, struct str product_id, struct str channel_id,
                         int64_t at_ms)
 {
-	const struct product_defined *product = reference_product(ref, product_id, at_ms);
+	const struct product_defined *product = store_record(ref, KIND_PRODUCT, product_id, at_ms);
 
 	for (uint32_t i = 0; product && i < product->floors.count; i++) {
 		const struct product_defined_floor *floor = &product->floors.items[i];

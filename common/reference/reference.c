@@ -96,9 +96,8 @@ const struct target_defined_row *reference_target_row(const struct reference *re
                                                       int64_t at_ms)
 {
 	const struct aim aim = { measure, year };
-	const struct target_defined *target =
-		timeline_fitting(store_find(ref->store, KIND_TARGET, scope), ref->pin, at_ms,
-	                         names_aim, &aim);
+	const struct target_defined *target = timeline_fitting(
+		store_find(ref->store, KIND_TARGET, scope), ref->pin, at_ms, names_aim, &aim);
 
 	return target ? row_for(target, &aim) : NULL;
 }
@@ -140,19 +139,19 @@ static const void *next_record(const struct timelines *list, const struct refere
 const struct rule_defined *reference_next_rule(const struct reference *ref, int64_t at_ms,
                                                unsigned *place)
 {
-	return next_record(&ref->store->rules, ref, at_ms, place);
+	return next_record(&ref->store->of_kind[KIND_RULE], ref, at_ms, place);
 }
 
 const struct contest_defined *reference_next_contest(const struct reference *ref, int64_t at_ms,
                                                      unsigned *place)
 {
-	return next_record(&ref->store->contests, ref, at_ms, place);
+	return next_record(&ref->store->of_kind[KIND_CONTEST], ref, at_ms, place);
 }
 
 const struct scorecard_defined *reference_next_scorecard(const struct reference *ref, int64_t at_ms,
                                                          unsigned *place)
 {
-	return next_record(&ref->store->scorecards, ref, at_ms, place);
+	return next_record(&ref->store->of_kind[KIND_SCORECARD], ref, at_ms, place);
 }
 
 int64_t reference_scorecard_since_ms(const struct reference *ref, struct str scorecard_id)
@@ -167,7 +166,7 @@ int64_t reference_scorecard_since_ms(const struct reference *ref, struct str sco
 const struct unit_defined *reference_next_unit(const struct reference *ref, int64_t at_ms,
                                                unsigned *place)
 {
-	return next_record(&ref->store->units, ref, at_ms, place);
+	return next_record(&ref->store->of_kind[KIND_UNIT], ref, at_ms, place);
 }
 
 /* Goes up from the person's unit; each unit says by its own kind what it is. */

@@ -44,7 +44,6 @@ struct unit_defined;
 struct person_defined;
 struct plan_defined;
 struct partner_defined;
-struct product_defined;
 struct calendar_defined;
 struct deadline_defined;
 struct routing_defined;
@@ -165,8 +164,6 @@ bool reference_pays_partners(const struct reference *);
 /* Did any plan ever pay this role in a sale? */
 bool reference_knows_role(const struct reference *, struct str role);
 
-const struct product_defined *reference_product(const struct reference *, struct str product_id,
-                                                int64_t at_ms);
 /* Did any product ever have floors? Any product or partner a bound? Where not, orders need not ask
  * further. */
 bool reference_has_floors(const struct reference *);

@@ -131,16 +131,7 @@ static struct timeline *get(struct reference_store *store, enum kind kind, struc
 	store->has_targets |= kind == KIND_TARGET || kind == KIND_RULE || kind == KIND_SCORECARD;
 	if (kind == KIND_COMPANY)
 		store->company = timeline;
-	if (kind == KIND_PLAN)
-		list_timeline(store, &store->plans, timeline);
-	if (kind == KIND_RULE)
-		list_timeline(store, &store->rules, timeline);
-	if (kind == KIND_CONTEST)
-		list_timeline(store, &store->contests, timeline);
-	if (kind == KIND_UNIT)
-		list_timeline(store, &store->units, timeline);
-	if (kind == KIND_SCORECARD)
-		list_timeline(store, &store->scorecards, timeline);
+	list_timeline(store, &store->of_kind[kind], timeline);
 	return timeline;
 }
 

@@ -69,7 +69,7 @@ struct reference_store {
 	struct arena scratch; /* the record being read */
 	struct table timelines;
 	struct timeline *company; /* one company: records of any company_id are its history */
-	struct timelines plans, rules, contests, units, scorecards;
+	struct timelines of_kind[KINDS];
 	bool has_targets; /* or rules, or scorecards */
 	int64_t *ends;    /* offsets of end records */
 	unsigned end_count, end_room;

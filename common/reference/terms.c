@@ -31,9 +31,9 @@ const struct plan_defined *reference_plan_for(const struct reference *ref, bool 
 {
 	const struct plan_defined *any = NULL;
 
-	for (unsigned i = 0; i < ref->store->plans.count; i++) {
+	for (unsigned i = 0; i < ref->store->of_kind[KIND_PLAN].count; i++) {
 		const struct plan_defined *plan =
-			timeline_at(ref->store->plans.items[i], ref->pin, at_ms);
+			timeline_at(ref->store->of_kind[KIND_PLAN].items[i], ref->pin, at_ms);
 		const struct plan_defined_row *row;
 
 		if (!plan || str_eq(plan->whom, STR("partners")) != partners)
