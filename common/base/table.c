@@ -131,3 +131,8 @@ void *table_next(const struct table *t, size_t *cursor)
 	}
 	return NULL;
 }
+
+bool table_same_text(const void *item, const void *key)
+{
+	return str_eq(*(const struct str *)item, *(const struct str *)key);
+}

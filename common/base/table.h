@@ -27,6 +27,9 @@ struct table {
 /* Is this the item that `key` names? */
 typedef bool table_same(const void *item, const void *key);
 
+/* For items that begin with their key, a struct str. */
+table_same table_same_text;
+
 void table_init(struct table *);
 void table_release(struct table *);
 /* Forgets all items, keeps the slots. */

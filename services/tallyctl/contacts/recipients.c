@@ -21,14 +21,9 @@ void recipients_release(struct recipients *r)
 	arena_release(&r->memory);
 }
 
-static bool is_recipient(const void *item, const void *key)
-{
-	return str_eq(((const struct recipient *)item)->key, *(const struct str *)key);
-}
-
 struct recipient *recipients_find(const struct recipients *r, struct str key)
 {
-	return table_find(&r->by_key, hash64(key), is_recipient, &key);
+	return table_find(&r->by_key, hash64(key), table_same_text, &key);
 }
 
 struct str recipient_contact(const struct recipient *recipient)

@@ -7,16 +7,11 @@
 #include "common/host/connection.h"
 #include "events.h"
 
-static bool is_id(const void *item, const void *id)
-{
-	return str_eq(*(const struct str *)item, *(const struct str *)id);
-}
-
 static void add_id(struct ledger *l, struct roll *roll, struct str id)
 {
 	struct str *kept;
 
-	if (table_find(&roll->known, hash64(id), is_id, &id))
+	if (table_find(&roll->known, hash64(id), table_same_text, &id))
 		return;
 	kept = arena_alloc(l->memory, sizeof(*kept));
 	*kept = arena_str(l->memory, id);

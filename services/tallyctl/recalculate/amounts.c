@@ -26,11 +26,6 @@ void amounts_release(struct amounts *a)
 
 /* ---- rows ------------------------------------------------------------------------------- */
 
-static bool has_key(const void *row, const void *key)
-{
-	return str_eq(*(const struct str *)row, *(const struct str *)key);
-}
-
 /* The row with these names; a new one has nothing but its key. */
 static void *row_of(struct amounts *a, struct rows *rows, size_t size, const struct str *names,
                     unsigned count)
@@ -43,7 +38,7 @@ static void *row_of(struct amounts *a, struct rows *rows, size_t size, const str
 		buf_put_char(&a->key, '\0');
 	}
 	key = buf_str(&a->key);
-	row = table_find(&rows->by_key, hash64(key), has_key, &key);
+	row = table_find(&rows->by_key, hash64(key), table_same_text, &key);
 	if (!row) {
 		row = arena_zalloc(&a->memory, size);
 		*row = arena_str(&a->memory, key);

@@ -33,11 +33,6 @@ struct str component_words(struct str component_id)
 
 /* ---- columns ------------------------------------------------------------------- */
 
-static bool is_component(const void *item, const void *id)
-{
-	return str_eq(((const struct component *)item)->id, *(const struct str *)id);
-}
-
 /* That of plans' rows first. */
 static int in_order(const void *a, const void *b)
 {
@@ -52,7 +47,7 @@ static void add_component(struct payroll *p, struct str id)
 {
 	struct component *component;
 
-	if (table_find(&p->known, hash64(id), is_component, &id))
+	if (table_find(&p->known, hash64(id), table_same_text, &id))
 		return;
 	component = arena_zalloc(p->ledger->memory, sizeof(*component));
 	component->id = id;
@@ -126,7 +121,7 @@ static void put_person(struct payroll *p, const struct statement_issued *s)
 	for (uint32_t i = 0; i < s->lines.count; i++) {
 		const struct statement_issued_line *line = &s->lines.items[i];
 		struct component *component = table_find(&p->known, hash64(line->component_id),
-		                                         is_component, &line->component_id);
+		                                         table_same_text, &line->component_id);
 
 		component->sum_minor += line->amount_minor;
 	}

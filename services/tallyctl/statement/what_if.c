@@ -171,14 +171,9 @@ static void take_reference(void *self, const struct message *m)
 
 /* ---- what is earned ---------------------------------------------------------- */
 
-static bool is_payee(const void *item, const void *id)
-{
-	return str_eq(((const struct earned *)item)->payee_id, *(const struct str *)id);
-}
-
 static struct earned *earned_by(struct asking *a, struct str payee_id)
 {
-	struct earned *earned = table_find(&a->known, hash64(payee_id), is_payee, &payee_id);
+	struct earned *earned = table_find(&a->known, hash64(payee_id), table_same_text, &payee_id);
 
 	if (earned)
 		return earned;
@@ -301,7 +296,7 @@ static void find_paid(struct asking *a, int32_t first_day, const struct month_pa
 	const struct roll *payees = &a->ledger.payees;
 
 	for (unsigned i = 0; i < payees->count; i++) {
-		struct earned *e = table_find(&a->known, hash64(payees->items[i]), is_payee,
+		struct earned *e = table_find(&a->known, hash64(payees->items[i]), table_same_text,
 		                              &payees->items[i]);
 		const struct draw_defined *draw;
 
