@@ -148,8 +148,10 @@ static void name_member(const struct group_member *member, struct buf *out)
 	buf_put_char(out, ')');
 }
 
-struct rc logic_members(struct session *session, const struct fleet *fleet, int64_t to,
-                        struct group_state *out)
+/* Who is in the worker's group. RC_REFUSED, with host and version, where one of them does not
+ * support the logic version. */
+static struct rc logic_members(struct session *session, const struct fleet *fleet, int64_t to,
+                               struct group_state *out)
 {
 	struct buf names;
 	struct str store;

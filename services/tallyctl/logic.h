@@ -13,10 +13,6 @@ struct logic_versions {
 
 /* RC_REFUSED: a shard has no committed offset. */
 struct rc logic_versions_read(struct session *, const struct fleet *, struct logic_versions *out);
-/* Who is in the worker's group. RC_REFUSED, with host and version, where one of them does not
- * support the logic version. */
-struct rc logic_members(struct session *, const struct fleet *, int64_t version,
-                        struct group_state *out);
 
 /* What was done, or would be. */
 struct logic_advanced {

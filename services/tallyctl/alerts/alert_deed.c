@@ -18,8 +18,6 @@
 #include "services/tallyctl/letter.h"
 #include "services/tallyctl/words.h"
 
-#define TRANSACTION_MS 10000
-
 struct deed {
 	struct invocation *invocation;
 	struct session session;
