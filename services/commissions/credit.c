@@ -9,7 +9,6 @@
  *
  * Source of the rules: docs/CONTRACT.md "Crediting" and "Duties", docs/contract/plans.md.
  */
-#include "common/base/must.h"
 #include "common/domain/money.h"
 #include "services/commissions/paying.h"
 

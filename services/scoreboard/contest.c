@@ -4,7 +4,6 @@
  */
 #include <limits.h>
 
-#include "common/domain/measure.h"
 #include "services/fold.h"
 #include "services/scoreboard/closing.h"
 #include "services/scoreboard/versions.h"

@@ -6,11 +6,8 @@
  * fire, is said here and not in the dead-letter topic.
  */
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
-#include "common/base/hash.h"
 #include "common/base/limits.h"
 #include "common/base/timestamp.h"
 #include "common/host/json.h"

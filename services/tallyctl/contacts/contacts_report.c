@@ -7,10 +7,8 @@
  * once: so after an interruption the same table can be sent again.
  */
 #include <inttypes.h>
-#include <unistd.h>
 
 #include "common/base/hash.h"
-#include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "common/reference/reference.h"
 #include "events.h"

@@ -3,7 +3,6 @@
  * tallyctl contacts request: may these customers be contacted? The answers go out as CSV, in the
  * order of the list.
  */
-#include <inttypes.h>
 #include <stdio.h>
 #include <unistd.h>
 

@@ -8,11 +8,9 @@
  * not.
  */
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/timestamp.h"
-#include "common/host/connection.h"
 #include "common/host/json.h"
 #include "common/host/version.h"
 #include "services/tallyctl/command.h"

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "services/scoreboard/closing.h"
+#include "services/tallyctl/currency.h"
 #include "services/tallyctl/dlq/corrected.h"
-#include "services/tallyctl/explain/explain.h"
 #include "services/tallyctl/json_text.h"
 #include "services/tallyctl/visible.h"
 

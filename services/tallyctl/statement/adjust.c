@@ -7,8 +7,6 @@
  * Without --id the adjustment_id is made of what was said and when, to the minute: a command that
  * is sent twice in a hurry counts once.
  */
-#include <stdio.h>
-
 #include "common/base/limits.h"
 #include "common/base/timestamp.h"
 #include "common/base/uuid.h"

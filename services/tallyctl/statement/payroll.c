@@ -11,7 +11,7 @@
 #include "common/domain/payee.h"
 #include "common/host/json.h"
 #include "services/tallyctl/command.h"
-#include "services/tallyctl/explain/explain.h"
+#include "services/tallyctl/currency.h"
 #include "services/tallyctl/progress.h"
 #include "services/tallyctl/statement/payroll_workbook.h"
 #include "services/tallyctl/tables/csv_sheet.h"

@@ -11,7 +11,6 @@
  *
  * Source of the rule: docs/contract/plans.md, "Commands".
  */
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "common/base/hash.h"
@@ -21,7 +20,7 @@
 #include "common/host/json.h"
 #include "services/commissions/paying.h"
 #include "services/tallyctl/command.h"
-#include "services/tallyctl/explain/explain.h"
+#include "services/tallyctl/currency.h"
 #include "services/tallyctl/letter.h"
 #include "services/tallyctl/pay_fold.h"
 #include "services/tallyctl/period/ledger.h"
