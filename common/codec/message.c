@@ -454,7 +454,6 @@ bool block_decode(const struct message *m, struct arena *arena, struct block *ou
 		return fail(fault, REASON_BAD_ENVELOPE, STR(""));
 	if (unsafe_yyjson_get_len(root) > LIMIT_BLOCK_ENTRIES)
 		return fail(fault, REASON_TOO_LARGE, STR(""));
-	out->array = root;
 	out->next = unsafe_yyjson_get_first(root);
 	out->count = (uint32_t)unsafe_yyjson_get_len(root);
 	return true;

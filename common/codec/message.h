@@ -89,7 +89,6 @@ bool control_decode(const struct message *, struct str topic, int32_t partition,
 
 /* An internal block: parses the array; entries are then decoded one by one. */
 struct block {
-	struct yyjson_val *array;
 	struct yyjson_val *next;
 	uint32_t count, at;
 };
