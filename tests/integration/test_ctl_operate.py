@@ -54,10 +54,12 @@ def must_upgrade(place: Place) -> None:
     """The fleet runs this version, at the logic versions of 0.2.0."""
     orders = [("logic", f"tallyctl logic advance --worker {worker} --to {new} --wait")
               for worker, _, new in ADVANCED]
-    must(steps(place) == orders, f"the plan is {steps(place)}")
+    must(sorted(steps(place)) == sorted(orders), f"the plan is {steps(place)}")
     text = tallyctl(place, "upgrade").stdout
     must("cannot be undone" in text and orders[0][1] in text, text)
-    tallyctl(place, "upgrade", "--yes")
+    must("not yet: surveys and customers need logic version 3 of scoreboard" in text, text)
+    taken = re.findall(r"^upgrade: (.*)$", tallyctl(place, "upgrade", "--yes").stderr, re.M)
+    must(taken == [words for _, words in orders], f"not in the page's order: {taken}")
     must(versions(place) == [ctl.LOGIC] * ctl.PARTITIONS, f"it is at {versions(place)}")
     must(not steps(place), f"still to do: {steps(place)}")
 
