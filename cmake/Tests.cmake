@@ -35,7 +35,8 @@ set(TALLY_TESTS_SLOW conformance/broker_trouble integration/add_a_worker integra
     integration/fault_matrix integration/hand_over integration/ladder_50k
     integration/ladder_three integration/out_of_memory integration/prometheus
     integration/redis_emptied integration/released_state integration/strained integration/upgrade
-    integration/redis_resharding sim/longer sim/model tidy/lint)
+    integration/archive_orders integration/redis_cluster integration/redis_resharding
+    sim/longer sim/model tidy/lint)
 
 function(tally_test_properties test level)
   set(label ${level})

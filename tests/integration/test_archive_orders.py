@@ -77,7 +77,7 @@ def must_replay_the_same(place: Place, redis: Redis) -> None:
 
 # contract: archive.exact
 def test() -> None:
-    with Stage("archive") as stage:
+    with Stage("archive", own_redis=True) as stage:
         work = ladders.Ladder(EVENTS)
         lines = work.events_file.read_bytes().splitlines(keepends=True)
         first, second, third = (lines[n * len(lines) // 3:(n + 1) * len(lines) // 3]

@@ -542,7 +542,7 @@ def must_explain_boards(place: Place) -> None:
 
 def test() -> None:
     random.seed(seed())
-    with Stage("explain") as stage:
+    with Stage("explain", own_redis=True) as stage:
         work = ladders.Ladder(EVENTS)
         place = ladders.prepare(stage, work)
         with Fleet(place, stage.logs, settings=ladders.SOON) as fleet:

@@ -371,7 +371,7 @@ def must_refuse_words(place: Place, key: str) -> None:
 
 
 def test() -> None:
-    with Stage("links") as stage:
+    with Stage("links", own_redis=True) as stage:
         place = stage.place("-")
         tallyctl(place, "topics", "create", "--partitions", str(ctl.PARTITIONS), "--reference",
                  str(ctl.write(stage, "people.json", PEOPLE)))

@@ -29,6 +29,7 @@ HOUR_MS = 3_600_000
 ROW = 100  # bad records one after the other
 # Reasons that no record of this table can have, and the test that proves each.
 ELSEWHERE = {"order_missing": "tests/cases/orders/waiting.case",  # takes 30 days
+             "order_archived": "tests/integration/test_ctl_archive.py",
              "poison": "tests/integration/test_poison.py",     # takes deaths
              "wrong_state": "tests/cases/leads/events.case",   # other workers' events
              "already_exists": "tests/cases/leads/events.case",
@@ -38,7 +39,6 @@ ELSEWHERE = {"order_missing": "tests/cases/orders/waiting.case",  # takes 30 day
              "count_late": "tests/cases/test_balances.c",
              "over_payment": "tests/cases/orders/refused.case",  # before logic version 3
              "alert_unknown": "tests/cases/alerts/outside.case"}
-UNUSED = {"order_archived"}  # nothing archives orders yet
 OURS = ("__dlq.", "kafka_dlt-", "tw-")
 
 
@@ -47,17 +47,11 @@ def must_cover_all_reasons(table: Table) -> None:
     code = (ROOT / "common" / "codec" / "reason.h").read_text()
     known = set(re.findall(r'X\(REASON_\w+,\s*"(\w+)"', code)) - {"none"}
     tried = {case.reason for case in table.cases}
-    must(known - tried == ELSEWHERE.keys() | UNUSED,
-         f"reasons without a case: {sorted(known - tried - ELSEWHERE.keys() - UNUSED)}; "
-         f"with one too many: {sorted((ELSEWHERE.keys() | UNUSED) & tried)}")
+    must(known - tried == ELSEWHERE.keys(),
+         f"reasons without a case: {sorted(known - tried - ELSEWHERE.keys())}; "
+         f"with one too many: {sorted(ELSEWHERE.keys() & tried)}")
     for reason, test_file in ELSEWHERE.items():
         must(reason in (ROOT / test_file).read_text(), f"{test_file} says nothing of {reason}")
-    for reason in UNUSED:
-        used = [path.name for folder in ("common", "services")
-                for path in (ROOT / folder).rglob("*.c")
-                if "tallyctl" not in path.parts  # it only explains them
-                and f"REASON_{reason.upper()}" in path.read_text()]
-        must(not used, f"{reason} is given now, in {used}: it needs a case")
 
 
 def good(envelope: dict, figures: Figures) -> Message:
