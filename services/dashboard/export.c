@@ -261,6 +261,10 @@ static struct rc check_whole(const struct sheet_of *s, const struct route *route
 	int64_t size = (int64_t)yyjson_arr_size(rows), end = route->from + size;
 	int64_t most = route->format == FORMAT_CSV ? ROUTE_CSV_MOST : ROUTE_XLSX_MOST;
 
+	if (route->view == VIEW_PARTS && yyjson_is_false(yyjson_obj_get(s->root, "complete")))
+		return rc_fail(RC_DATA,
+		               "there are too many orders to look through: choose a single "
+		               "month, a smaller unit or a person");
 	if (end > total || (size >= route->count && route->count < most))
 		return OK;
 	if (size < most)

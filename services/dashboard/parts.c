@@ -3,8 +3,9 @@
  * Views of many scopes, the most money first: what one's figures consist of, be it units, people,
  * channels, partners, projects, products, campaigns or orders (sold.c); and all of a kind.
  *
- * Redis keeps figures of scopes, not of pairs of them: what a team sold over a channel is not
- * known. So units consist of units and people, and the company of everything.
+ * Redis keeps figures of scopes, not of pairs of them. So the company consists of everything and
+ * units of units and people; what a team or person collected over a channel is added up from the
+ * orders.
  */
 #include "services/dashboard/parts.h"
 
@@ -160,14 +161,16 @@ struct rc view_parts(struct view *v)
 	const struct route *r = v->route;
 	bool whole = str_eq(r->kind, STR("company"));
 	bool people = published_is_unit(r->by) || str_eq(r->by, STR("payee"));
+	bool sells = published_is_unit(r->kind) || str_eq(r->kind, STR("payee"));
 
-	if (str_eq(r->by, STR("order")))
-		return parts_by_order(v);
+	if (str_eq(r->by, STR("order")) || (sells && str_eq(r->by, STR("channel"))))
+		return parts_of_orders(v);
 	if (whole || (published_is_unit(r->kind) && people))
 		return put_scopes(v);
 	return view_problem(v, 404, "Not kept",
 	                    "figures of a %.*s are not kept by %.*s: the company has all parts, a "
-	                    "unit those of its units and payees, and all have their orders",
+	                    "unit its units and payees, units and payees their channels, and all "
+	                    "have their orders",
 	                    STR_ARG(r->kind), STR_ARG(r->by));
 }
 

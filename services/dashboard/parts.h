@@ -11,7 +11,7 @@
  * many rows there are; then `rows` is open. */
 void parts_begin(struct view *, const struct redis_answer *figures, unsigned total);
 
-/* By order. */
-struct rc parts_by_order(struct view *);
+/* By order, or by the channels of the orders. */
+struct rc parts_of_orders(struct view *);
 
 #endif

@@ -27,6 +27,7 @@ enum takes {
 	TAKES_GROUP = 1 << 4, /* name, owner */
 	TAKES_ROLE = 1 << 5,  /* role */
 	TAKES_FOR = 1 << 6,   /* for */
+	TAKES_WHERE = 1 << 7, /* channel */
 	TAKES_LIST = TAKES_PAGE | TAKES_TABLE,
 };
 
@@ -43,7 +44,7 @@ static const struct row {
 	{ "freshness", VIEW_FRESHNESS, TAKES_NOTHING, ACCESS_ANY },
 	{ "figures/{kind}/{id}/{period}", VIEW_FIGURES, TAKES_NOTHING, ACCESS_SCOPE },
 	{ "compare/{kind}/{id}/{period}/{with}", VIEW_COMPARE, TAKES_NOTHING, ACCESS_SCOPE },
-	{ "parts/{kind}/{id}/{by}/{period}", VIEW_PARTS, TAKES_LIST, ACCESS_SCOPE },
+	{ "parts/{kind}/{id}/{by}/{period}", VIEW_PARTS, TAKES_LIST | TAKES_WHERE, ACCESS_SCOPE },
 	{ "payroll/{month}", VIEW_PAYROLL, TAKES_TABLE | TAKES_FOR, ACCESS_COMPANY_PAY },
 	{ "days/{kind}/{id}/{month}", VIEW_DAYS, TAKES_TABLE, ACCESS_SCOPE },
 	{ "scopes/{listed}/{period}", VIEW_SCOPES, TAKES_LIST, ACCESS_COMPANY },
@@ -390,6 +391,10 @@ static const char *take_parameter(struct str name, struct str value, struct aren
 		route->role = value;
 		return route_is_code(value) ? NULL : "a role of the company's plans";
 	}
+	if (str_eq(name, STR("channel")))
+		return str_eq(route->by, STR("order")) && take_text(value, arena, &route->channel)
+		               ? NULL
+		               : "the id of a channel, for parts by order";
 	return take_text(value, arena,
 	                 str_eq(name, STR("q"))      ? &route->typed
 	                 : str_eq(name, STR("name")) ? &route->name
@@ -404,10 +409,12 @@ static bool take_query(struct str query, unsigned takes, struct arena *arena, st
 	static const struct {
 		const char *name;
 		unsigned takes;
-	} known[] = { { "from", TAKES_PAGE },   { "count", TAKES_PAGE }, { "format", TAKES_TABLE },
-		      { "order", TAKES_ORDER }, { "q", TAKES_TEXT },     { "name", TAKES_GROUP },
-		      { "owner", TAKES_GROUP }, { "only", TAKES_ORDER }, { "role", TAKES_ROLE },
-		      { "for", TAKES_FOR } };
+	} known[] = { { "from", TAKES_PAGE },    { "count", TAKES_PAGE },
+		      { "format", TAKES_TABLE }, { "order", TAKES_ORDER },
+		      { "q", TAKES_TEXT },       { "name", TAKES_GROUP },
+		      { "owner", TAKES_GROUP },  { "only", TAKES_ORDER },
+		      { "role", TAKES_ROLE },    { "for", TAKES_FOR },
+		      { "channel", TAKES_WHERE } };
 	unsigned seen = 0;
 
 	while (query.ptr && query.len) {

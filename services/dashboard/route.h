@@ -99,6 +99,7 @@ struct route {
 	struct str typed;       /* ?q= */
 	struct str name, owner; /* ?name= &owner=: alerts of one kind and person */
 	struct str role;        /* ?role= */
+	struct str channel;     /* ?channel=: orders of that one alone */
 	bool newest;            /* ?order=newest */
 	bool deductions;        /* ?only=deductions */
 	bool partners;          /* ?for=partners */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The orders that a scope's figures of a period consist of, the most money first.
+ * The orders that a scope's figures of a period consist of, the most money first, and their money
+ * by channel.
  *
  * Redis has no list of orders by day, unit or channel. Whoever earns by an order has commission
  * lines of it, so the lines of the period's months name the orders, and each order's document
@@ -24,7 +25,7 @@
 
 /* One order's part in the scope and period. */
 struct sold {
-	struct str order_id;
+	struct str order_id, channel_id;
 	int64_t latest_ms; /* when something of it was paid, refunded or earned last */
 	int64_t orders, order_amount_minor, collected_minor, refunded_minor, commission_minor;
 	int64_t quantity; /* of a product, which has no share of payments */
@@ -36,7 +37,7 @@ struct search {
 	struct table table; /* of struct sold */
 	struct sold **sold;
 	unsigned count;
-	bool too_many; /* archived ones */
+	bool too_many; /* lines, or archived orders */
 };
 
 static bool is_in_span(const struct search *s, int64_t at_ms)
@@ -213,6 +214,7 @@ static void measure_money(const struct search *s, const struct order *order, str
 static void measure(const struct search *s, const struct order *order, struct arena *arena,
                     struct sold *sold)
 {
+	sold->channel_id = arena_str(s->v->arena, order->channel_id);
 	measure_money(s, order, arena, sold);
 	if (order->has_created_ms && is_in_span(s, order->created_ms))
 		measure_created(s->v->route, order, sold);
@@ -222,7 +224,10 @@ static void measure(const struct search *s, const struct order *order, struct ar
  * manager's. */
 static bool counts(const struct search *s, const struct order *order, const struct sold *sold)
 {
-	return (str_eq(s->v->route->kind, STR("payee")) || is_own(s->v->route, order)) &&
+	const struct route *r = s->v->route;
+
+	return (str_eq(r->kind, STR("payee")) || is_own(r, order)) &&
+	       (!r->channel.ptr || str_eq(r->channel, order->channel_id)) &&
 	       (sold->orders || sold->collected_minor || sold->refunded_minor ||
 	        (sold->commission_minor && !access_hides(s->v, STR("commission"))));
 }
@@ -338,7 +343,8 @@ static unsigned payees_of(const struct view *v, struct str **out)
 	return count + partner_count;
 }
 
-/* Whoever changed units in the period has a seat in each of them. */
+/* Whoever changed units in the period has a seat in each of them; days have no seats, their month
+ * has. */
 static unsigned ask_sources(struct view *v, struct source **out)
 {
 	const struct route *r = v->route;
@@ -352,6 +358,7 @@ static unsigned ask_sources(struct view *v, struct source **out)
 	for (day = r->first_day; day < end; day = period_end(PERIOD_MONTH, day)) {
 		struct period_name name = period_of(PERIOD_MONTH, day);
 		struct str month = arena_str(v->arena, period_str(&name));
+		struct str seated = r->period_kind >= PERIOD_MONTH ? r->period : month;
 
 		for (unsigned i = 0; i < known; i++) {
 			struct source *source = &(*out)[count++];
@@ -365,7 +372,7 @@ static unsigned ask_sources(struct view *v, struct source **out)
 				source->seat = view_read(v, "EXISTS", NULL, 0,
 				                         "seat:payee:%.*s:%.*s:%.*s:%.*s",
 				                         STR_ARG(payees[i]), STR_ARG(r->kind),
-				                         STR_ARG(unit), STR_ARG(r->period));
+				                         STR_ARG(unit), STR_ARG(seated));
 		}
 	}
 	return count;
@@ -410,6 +417,89 @@ static struct rc find_orders(struct search *s, const struct source *sources, uns
 	return read_orders(s);
 }
 
+/* ---- by channel ---- */
+
+/*
+ * Of collected and refunded money only, which leaves a commission line with each seller. An order
+ * that is not paid leaves none, and some commission is of no order.
+ */
+struct channel {
+	struct str id; /* absent: what the scope's figures have beyond the orders that were found */
+	int64_t collected_minor, refunded_minor;
+};
+
+static int compare_channel_ids(const void *left, const void *right)
+{
+	return str_cmp((*(const struct sold *const *)left)->channel_id,
+	               (*(const struct sold *const *)right)->channel_id);
+}
+
+static int compare_channels(const void *left, const void *right)
+{
+	const struct channel *a = left, *b = right;
+
+	if (a->collected_minor != b->collected_minor)
+		return a->collected_minor > b->collected_minor ? -1 : 1;
+	return str_cmp(a->id, b->id);
+}
+
+/* They add up to the figures: the last one has the difference, if there is any. */
+static unsigned channels_of(struct search *s, const struct redis_answer *hash, struct channel **out)
+{
+	struct channel *channels = arena_zalloc(s->v->arena, (s->count + 1) * sizeof(*channels));
+	struct figures rest = { 0 };
+	unsigned count = 0;
+
+	view_record(&figures_type, hash, &rest);
+	qsort(s->sold, s->count, sizeof(struct sold *), compare_channel_ids);
+	for (unsigned i = 0; i < s->count; i++) {
+		const struct sold *sold = s->sold[i];
+
+		if (!sold->channel_id.ptr || (!sold->collected_minor && !sold->refunded_minor))
+			continue;
+		if (!count || !str_eq(channels[count - 1].id, sold->channel_id))
+			channels[count++].id = sold->channel_id;
+		channels[count - 1].collected_minor += sold->collected_minor;
+		channels[count - 1].refunded_minor += sold->refunded_minor;
+		rest.collected_minor -= sold->collected_minor;
+		rest.refunded_minor -= sold->refunded_minor;
+	}
+	qsort(channels, count, sizeof(*channels), compare_channels);
+	if (rest.collected_minor || rest.refunded_minor)
+		channels[count++] = (struct channel){ .collected_minor = rest.collected_minor,
+			                              .refunded_minor = rest.refunded_minor };
+	*out = channels;
+	return count;
+}
+
+static void put_channel(struct view *v, const struct channel *channel)
+{
+	json_open(&v->json, '{');
+	if (channel->id.ptr) {
+		json_put_str(&v->json, "id", channel->id);
+		view_called(v, "name", STR("channel"), channel->id);
+	}
+	json_put_open(&v->json, "figures", '{');
+	if (channel->collected_minor)
+		json_put_i64(&v->json, "collected", channel->collected_minor);
+	if (channel->refunded_minor)
+		json_put_i64(&v->json, "refunded", channel->refunded_minor);
+	json_close(&v->json, '}');
+	json_close(&v->json, '}');
+}
+
+/* None where not all orders were looked through: a part of a sum would pass for the sum. */
+static void put_channels(struct search *s, const struct redis_answer *figures)
+{
+	const struct route *r = s->v->route;
+	struct channel *channels = NULL;
+	unsigned count = s->too_many ? 0 : channels_of(s, figures, &channels);
+
+	parts_begin(s->v, figures, count);
+	for (int64_t i = r->from - 1; i < count && i < r->from - 1 + r->count; i++)
+		put_channel(s->v, &channels[i]);
+}
+
 /* ---- the answer ---- */
 
 static int compare_sold(const void *left, const void *right)
@@ -446,14 +536,24 @@ static void put_sold(struct view *v, const struct sold *sold)
 	json_close(&v->json, '}');
 }
 
-struct rc parts_by_order(struct view *v)
+static void put_orders(struct search *s, const struct redis_answer *figures)
+{
+	const struct route *r = s->v->route;
+
+	if (s->count)
+		qsort(s->sold, s->count, sizeof(struct sold *), compare_sold);
+	parts_begin(s->v, figures, s->count);
+	for (int64_t i = r->from - 1; i < s->count && i < r->from - 1 + r->count; i++)
+		put_sold(s->v, s->sold[i]);
+}
+
+struct rc parts_of_orders(struct view *v)
 {
 	const struct route *r = v->route;
 	struct search s = { .v = v };
 	unsigned asof = freshness_ask(v), figures, count;
 	const struct redis_answer *fresh;
 	struct source *sources;
-	bool complete;
 	struct rc rc = OK;
 
 	if (!v->watcher && !str_eq(r->kind, STR("payee")))
@@ -465,18 +565,17 @@ struct rc parts_by_order(struct view *v)
 	count = ask_sources(v, &sources);
 	TRY(view_round(v));
 	fresh = v->answers;
-	complete = choose_sources(&s, sources, &count);
+	s.too_many = !choose_sources(&s, sources, &count);
 	table_init(&s.table);
-	if (complete)
+	if (!s.too_many)
 		rc = find_orders(&s, sources, count);
 	table_release(&s.table);
 	TRY(rc);
-	if (s.count)
-		qsort(s.sold, s.count, sizeof(struct sold *), compare_sold);
-	json_put_bool(&v->json, "complete", complete && !s.too_many);
-	parts_begin(v, &fresh[figures], s.count);
-	for (int64_t i = r->from - 1; i < s.count && i < r->from - 1 + r->count; i++)
-		put_sold(v, s.sold[i]);
+	json_put_bool(&v->json, "complete", !s.too_many);
+	if (str_eq(r->by, STR("channel")))
+		put_channels(&s, &fresh[figures]);
+	else
+		put_orders(&s, &fresh[figures]);
 	json_close(&v->json, ']');
 	v->answers = fresh;
 	freshness_put(v, asof);

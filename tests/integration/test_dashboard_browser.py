@@ -31,6 +31,7 @@ from rig.redis import Redis
 from rig.stage import Failed, Stage, main, must
 from rig.workers import WORKERS, Fleet, tallyctl
 from test_dashboard import TOKEN, Dashboard, metric
+from test_dashboard_alerts import signal
 from test_dashboard_redrive import listen
 
 ORDERS, SEED, LEADS = 3000, 7, 150
@@ -184,6 +185,18 @@ CLICKABLE = """
 return [...document.querySelectorAll("button:not(.sort), input, select, nav, .tabs")]
 	.filter((one) => one.checkVisibility()).map((one) => one.outerHTML.slice(0, 120));
 """
+# The texts of a column of the view's first table.
+COLUMN = """
+const table = document.querySelector("main table");
+const at = [...table?.rows[0].cells ?? []].findIndex((one) => one.textContent === arguments[0]);
+return at < 0 ? [] : [...table.tBodies[0].rows].map((row) => row.cells[at].textContent);
+"""
+TOP = """
+return document.querySelector(`[data-key="${arguments[0]}"]`).getBoundingClientRect().top + scrollY;
+"""
+OPEN = """
+return [...document.querySelectorAll("main details[open]")].map((one) => one.dataset.key);
+"""
 READINGS = """
 return performance.getEntriesByType("resource")
 	.filter((one) => one.name.endsWith("/v1/live")).length;
@@ -305,6 +318,12 @@ def money(minor: int) -> str:
     return f"{sign}{abs(minor) // 100:,}.{abs(minor) % 100:02}"
 
 
+def amounts(browser: Browser, head: str) -> list[int]:
+    """Of a column of money, from the top."""
+    return [int(text.replace(",", "").replace(".", "").replace("\u2212", "-"))
+            for text in browser.run(COLUMN, head) if text != "\u2013"]
+
+
 def newcomer(records: list[dict]) -> Iterator[dict]:
     """Is paid by another plan: for customers brought to others, more above the month's target, and
     a draw."""
@@ -422,6 +441,10 @@ def must_answer_questions(reader: Reader, company: Company, stage: Stage) -> Non
              if row["measure"] == "collected" and row["period"] == json_of("live")["day"]["period"]]
     if today:  # a working day
         visit.ask(sees=(f"of {money(today[0]['target'])} planned: ",))
+        row = next(row for row in json_of("targets", "company", "all")["rows"]
+                   if (row["measure"], row["period"]) == ("collected", month))
+        ahead = row["actual"] - row["planned"] - min(today[0]["actual"], today[0]["target"])
+        reader.browser.sees(f"{money(abs(ahead))} {'behind' if ahead < 0 else 'ahead of'} plan.")
     visit.ask(f"{name} {best['id']}", "Commission lines", sees=("Earned in", "Newest first"))
     visit.ask("//section[@class = 'wanted']//li/a", sees=("Next step:",))
     visit.ask("Leads", sees=("To do by owner", "By deadline"))
@@ -432,6 +455,8 @@ def must_answer_questions(reader: Reader, company: Company, stage: Stage) -> Non
               sees=("The customer got", "back", "of it was yours"))
     visit.ask("Channels", "Cost share", sees=("Collected", "Spend", "Commission"))
     must_list_orders(reader, company, visit, month)
+    must_add_up_by_channel(reader, company, month)
+    must_lead_to_channels(reader, company, month)
     visit.ask("//p[@class = 'months']/a[1]", sees=(
         f"Company, {month_before(month)}", "of the target of", "Target "))
     customer = company.customer()
@@ -456,6 +481,42 @@ def must_list_orders(reader: Reader, company: Company, visit: Visit, month: str)
     visit.ask(collected, "by Order", sees=("o-today", money(TODAY)))
     visit.ask("Channels", f"{channel.get('name', '')} {channel['id']}".strip(), collected,
               sees=("by Order", "Latest change", "Together"))
+
+
+def must_add_up_by_channel(reader: Reader, company: Company, month: str) -> None:
+    """Of units and people, with shared sales and refunds, and nothing is left unexplained."""
+    json_of, day = reader.dashboard.json, reader.dashboard.json("live")["day"]["period"]
+    quarter = f"{month[:4]}-Q{(int(month[5:]) + 2) // 3}"
+    scopes = [(kind, row["id"]) for kind in ("region", "city", "team", "payee")
+              for row in json_of("parts", "company", "all", kind, month)["rows"][:4]]
+    must(len(scopes) > 8, f"only {scopes}")
+    for kind, one in scopes:
+        for period in (day, month_before(month), quarter):
+            rows, whole = json_of("parts", kind, one, "channel", period)["rows"], company.sales(
+                kind, one, period)
+            for name in ("collected", "refunded"):
+                must(sum(row["figures"].get(name, 0) for row in rows if "id" in row) ==
+                     whole.get(name, 0), f"{kind} {one} {period}: {rows}, not {whole}")
+
+
+def must_lead_to_channels(reader: Reader, company: Company, month: str) -> None:
+    """From a person's and a team's money to its channels, and to their own orders in one."""
+    browser = reader.browser
+    team = reader.dashboard.json("boards", "collected", "company", "teams", month)["rows"][0]["id"]
+    for kind, one in (("payee", "p006"), ("team", team)):
+        whole = company.sales(kind, one, month)["collected"]
+        browser.open(f"{reader.base}#/scope/{kind}/{one}/{month}")
+        browser.click_at("//dl[dt = 'Collected']//a")
+        browser.click("by Channel")
+        browser.until(lambda: browser.run(COLUMN, "Channel"), "no channels")
+        browser.sees(f"Together {money(whole)}")
+        parts = amounts(browser, "Collected")
+        must(sum(parts) == whole, f"{kind} {one}: {parts}, not {whole}")
+        browser.click_at("//tbody//a")
+        browser.sees("Latest change", f"together {money(parts[0])} of {money(whole)}")
+    reader.must_be_sound("orders of a channel")
+    browser.open(f"{reader.base}#/split/team/{team}/{month}/order_amount/channel")
+    must("by Channel" not in browser.sees("cannot be split that way"), "it is offered")
 
 
 def someone_with_a_refund(reader: Reader, month: str) -> str:
@@ -514,6 +575,40 @@ def must_come_back(reader: Reader) -> None:
         browser.of(f"/{how}")
         browser.sees("Month to date")
         browser.until(lambda: abs(browser.run("return scrollY") - 600) < 50, f"{how} leads away")
+
+
+def must_stay_open(reader: Reader) -> None:
+    """Rows that were opened are open after Back, also those that are made on opening."""
+    browser = reader.browser
+    reader.opens("Units")
+    for many, inside in enumerate(("//main", "//main/details[@open]"), 1):
+        browser.click_at(f"{inside}/details/summary")
+        browser.until(lambda wanted=many: len(browser.run("return history.state?.open ?? []"))
+                      == wanted, "what is open is not kept")
+    was = browser.run(OPEN)
+    browser.click("People", "//details[@open]/details[@open]")
+    browser.sees(": People")
+    browser.of("/back")
+    browser.until(lambda: browser.run(OPEN) == was, lambda: f"{browser.run(OPEN)}, not {was}")
+    browser.sees("Team ")
+
+
+def must_hold_still(reader: Reader, company: Company) -> None:
+    """A new alert of the first kind does not push down the last one, until it is asked in."""
+    browser, place = reader.browser, company.place
+    keys = [signal(place, "shop_closed", "critical", {"shop": "shop-1"}),
+            signal(place, "news", "info", {"number": "7"})]
+    browser.until(lambda: set(keys) <= {row["alert_key"] for row in reader.dashboard.json(
+        "alerts", "company", "all", query="?count=1000")["rows"]}, f"{keys} do not fire")
+    browser.open(f"{reader.base}#/alerts")
+    browser.sees("shop-1")
+    top = browser.run(TOP, keys[1])
+    late = signal(place, "shop_closed", "critical", {"shop": "shop-2"})
+    browser.sees("shop-2")
+    must(browser.run(TOP, keys[1]) == top < browser.run(TOP, late), "the list has moved")
+    reader.must_be_sound("a new alert")
+    browser.click("Sort them into the list")
+    browser.until(lambda: browser.run(TOP, late) < browser.run(TOP, keys[1]), "it stays below")
 
 
 def must_welcome(browser: Browser, stage: Stage, pictures: Path) -> None:
@@ -677,6 +772,19 @@ def must_show_the_lists(reader: Reader, company: Company, month: str) -> None:
     reader.opens("Channels")
     browser.click_at("//p[@class = 'months']/a[1]")
     browser.sees(f"Channels {month_before(month)}")
+    must_sort(reader, month_before(month))
+
+
+def must_sort(reader: Reader, month: str) -> None:
+    """The channels by a heading: the largest first, with a second click the smallest."""
+    browser, rows = reader.browser, reader.dashboard.json("costs", "channel", month)["rows"]
+    for head, name in (("Commission", "commission"), ("Collected", "collected")):
+        values = [row[name] for row in rows if name in row]
+        must(len(set(values)) > 2, f"nothing to sort: {rows}")
+        for wanted in (sorted(values, reverse=True), sorted(values)):
+            browser.click(head, "//thead")
+            browser.until(lambda head=head, wanted=wanted: amounts(browser, head) == wanted,
+                          f"{head} is not {wanted}")
 
 
 def must_take_along(reader: Reader, company: Company) -> None:
@@ -701,6 +809,29 @@ def must_take_along(reader: Reader, company: Company) -> None:
     reader.on_paper("statement")
     reader.opens("Company")
     reader.on_paper("company")
+    must_miss_nothing(reader, company, best["payee_id"], month)
+
+
+def must_miss_nothing(reader: Reader, company: Company, payee: str, closed: str) -> None:
+    """Nothing is missing to a tier or prize of a quarter that is over, with a statement of the
+    month or, where nothing was earned in it, without. The sample may have no such quarter."""
+    browser, prefix, year = reader.browser, company.place.redis_prefix, int(closed[:4])
+    with Redis(company.place.redis_url) as redis:
+        tier = json.loads(redis.command("GET", f"{prefix}totals:{payee}:{closed}"))["windows"][0]
+        for one in (year - 2, year + 1):
+            redis.command("SET", f"{prefix}totals:{payee}:{one}-09", json.dumps(
+                {"windows": [{**tier, "period": f"{one}-Q3"}]}))
+        redis.command("SET", f"{prefix}statement:{payee}:{year - 2}-08",
+                      redis.command("GET", f"{prefix}statement:{payee}:{closed}"))
+    for month, words, misses in ((f"{year - 2}-08", "Paid out for August", False),
+                                 (f"{year - 2}-09", "Earned in September", False),
+                                 (f"{year + 1}-07", "Earned in July", True)):
+        browser.open(f"{reader.base}#/person/{payee}/{month}")
+        text = browser.sees(words, f"record {month[:4]}-Q3")
+        must(browser.run(COLUMN, "Still missing") if misses else "Still missing" not in text,
+             f"{month}: {text}")
+    reader.opens("Company")  # months without lines are asked for no more
+    must(all(f"pay/{payee}/" in one for one in browser.complaints()), "the console says more")
 
 
 def must_lead_elsewhere(reader: Reader) -> None:
@@ -1137,6 +1268,8 @@ def test() -> None:
                 must_tell_each_step(reader, company)
                 must_find(reader, order)
                 must_come_back(reader)
+                must_stay_open(reader)
+                must_hold_still(reader, company)
                 must_take_along(reader, company)
                 must_lead_elsewhere(reader)
                 must_speak_chinese(reader)

@@ -307,7 +307,8 @@ def must_split(dashboard: Dashboard) -> None:
     for path in (("company", "all", "payee"), ("company", "all", "team"), ("team", "t-1", "payee"),
                  ("region", "r-1", "city")):
         must(sum(amount for _, amount in parts(*path)) == company, f"{path}: {parts(*path)}")
-    dashboard.problem(f"/api/v1/parts/team/t-1/channel/{MONTH}", 404)
+    dashboard.problem(f"/api/v1/parts/team/t-1/product/{MONTH}", 404)
+    dashboard.problem(f"/api/v1/parts/team/t-1/payee/{MONTH}?channel=web", 400)
     status, headers, body = dashboard.get(
         f"/api/v1/boards/order_amount/company/all/{MONTH}?format=csv")
     must(status == 200 and headers["content-type"].startswith("text/csv") and

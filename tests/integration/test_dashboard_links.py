@@ -8,10 +8,12 @@ has; no answer may hold one that the link does not show. Whoever has the token s
 """
 from __future__ import annotations
 
+import hmac
 import itertools
 import json
 import secrets
 from datetime import datetime, timedelta, timezone
+from pathlib import Path
 from typing import Any, Iterator
 from urllib.parse import quote
 
@@ -36,6 +38,7 @@ NAMES = {one: f"Name{number:02}" for number, one in enumerate(SCOPES)}
 CARDS = {"sellers": ("payee", "collected"), "earners": ("payee", "commission"),
          "teams": ("team", "collected"), "dealers": ("partner", "collected")}
 STOCK = 64000004
+LINES_MOST = 60000  # that are looked through for orders
 PEOPLE = [
     {**ctl.PEOPLE[0], "boards": {"measures": ["collected", "commission"], "periods": ["month"]}},
     *({"kind": kind_of, "unit_id": name, "name": NAMES[scope], **more}
@@ -79,7 +82,7 @@ SHOWN: dict[tuple[str, ...], tuple[set[tuple[str, str]], bool]] = {
 
 
 def sales(scope: tuple[str, str]) -> int:
-    return 71000001 + 1000 * SCOPES.index(scope)
+    return 71000001 + 1000 * SCOPES.index(scope) ** 2  # none is a sum or difference of others
 
 
 def pay(scope: tuple[str, str]) -> int:
@@ -108,7 +111,8 @@ def fill_person(payee: str) -> Iterator[tuple[str, ...]]:
     yield "HSET", f"pay:{payee}:{MONTH}", "commission", str(pay(scope))
     yield "SET", f"statement:{payee}:{MONTH}", json.dumps({"payable": pay(scope)})
     yield "SET", f"order:{order}", json.dumps({
-        "order_id": order, "status": "open", "collected": sales(scope), "refunded": 0, "splits": [
+        "order_id": order, "status": "open", "collected": sales(scope), "refunded": 0,
+        "channel_id": "web", "splits": [
             {"payee_id": payee, "team_id": team, "city_id": f"c{team[1:]}",
              "region_id": f"r{team[1:]}", "team_manager_id": "p-2", **terms},
             {"payee_id": "p-8", **terms}], "shard": "orders/0", "_": {},
@@ -207,7 +211,7 @@ def fill(place: Place) -> None:
 def values(word: str) -> list[str]:
     """What can stand for a part of a path that is no kind and no id of one."""
     return {"period": [MONTH, DAY], "with": [MONTH], "month": [MONTH], "reason": ["bad_json"],
-            "by": ["team", "payee", "order"], "reached": ["team", "payee"],
+            "by": ["team", "payee", "order", "channel"], "reached": ["team", "payee"],
             "measure": ["collected", "commission"]}.get(word, [])
 
 
@@ -300,6 +304,31 @@ def must_list_orders(dashboard: Dashboard, place: Place, key: str) -> None:
              found["o-p-1"]["collected"] == sales(("payee", "p-1")), f"{words}: {found}")
 
 
+def must_split_by_channel(dashboard: Dashboard, place: Place, key: str) -> None:
+    """Of a shared sale one's own half; what the orders do not explain is a row of its own; of too
+    many orders there is no sum."""
+    def get(words: tuple[str, str], query: str = "") -> tuple[int, Any, bytes]:
+        return dashboard.get(f"/api/v1/parts/{'/'.join(words)}/channel/{MONTH}{query}",
+                             **bearer(link(place, key, *words)["url"]))
+
+    def rows(words: tuple[str, str]) -> list[tuple[str | None, dict[str, int]]]:
+        return [(row.get("id"), row["figures"]) for row in json.loads(get(words)[2])["rows"]]
+
+    own, team = ("payee", "p-1"), ("team", "t-1")
+    both = sales(own) + sales(("payee", "p-2"))
+    must(rows(own) == [("web", {"collected": sales(own)})], f"{rows(own)}")
+    must(rows(team) == [("web", {"collected": both}), (None, {"collected": sales(team) - both})],
+         f"{rows(team)}")
+    many, lines = [f"many-{one}" for one in range(LINES_MOST)], f"lines:p-2:{MONTH}"
+    with Redis(place.redis_url) as redis:
+        redis.command("HSET", place.redis_prefix + lines,
+                      *(one for name in many for one in (name, "")))
+        answer, (status, _, said) = json.loads(get(team)[2]), get(team, "?format=csv")
+        redis.command("HDEL", place.redis_prefix + lines, *many)
+    must(not answer["complete"] and not answer["rows"], f"{answer}")
+    must(status == 400 and b"too many orders" in said, f"{status} {said!r}")
+
+
 def must_go_by_the_month(dashboard: Dashboard, place: Place, key: str) -> None:
     """What somebody earned in another team is for that team's link."""
     for team, wanted in (("t-1", 200), ("t-9", 404)):
@@ -341,6 +370,18 @@ def must_show_balances(dashboard: Dashboard, place: Place, key: str) -> None:
     own = ask(("partner", "a-1"), "partners/a-1")
     must(own["owed"] == own["overdue"] == sales(("partner", "a-1")) and "breaches" not in own,
          f"{own}")
+
+
+def must_end_by_date(dashboard: Dashboard, key: str) -> None:
+    """tallyctl makes none for less than a day, so these are signed here."""
+    def until(seconds: int) -> dict[str, str]:
+        text = f"tw1.payee.p-1.1.{int(datetime.now(timezone.utc).timestamp()) + seconds}"
+        signed = hmac.new(Path(key).read_bytes().strip(), text.encode(), "sha256").hexdigest()
+        return {"Authorization": f"Bearer {text}.{signed}"}
+
+    must(dashboard.get("/api/v1/live", **until(3600))[0] == 200, "refused before its end")
+    said = dashboard.problem("/api/v1/live", 401, **until(-1))
+    must("has ended" in said["detail"], f"{said}")
 
 
 def must_end(stage: Stage, operator: Operator, key: str, headers: dict[str, str]) -> None:
@@ -394,9 +435,11 @@ def test() -> None:
             must(answered >= 8, f"{words}: only {answered} answers")
         must_show_own(dashboard, bearer(made["url"]))
         must_list_orders(dashboard, place, key)
+        must_split_by_channel(dashboard, place, key)
         must_go_by_the_month(dashboard, place, key)
         must_pay_partners(dashboard, place, key)
         must_show_balances(dashboard, place, key)
+        must_end_by_date(dashboard, key)
         must_end(stage, operator, key, bearer(made["url"]))
         must_refuse_words(place, key)
         must(dashboard.drain() == 0, "drained")

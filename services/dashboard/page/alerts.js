@@ -3,7 +3,7 @@
 import * as f from "./format.js";
 import { link, node, to } from "./parts.js";
 import { ask, path, shows } from "./source.js";
-import { has, word } from "./words.js";
+import { colon, has, word } from "./words.js";
 
 const BRIEF = 4; // kinds that are named
 
@@ -22,5 +22,5 @@ export async function worst(counts, kind, id) {
 	return node("section", { class: "wanted" }, node("h2", {}, link(word("firing"), "alerts", kind, id), " ",
 		node("small", {}, f.count(answer.total - answer.acknowledged))), node("ul", {}, [...open].slice(0, BRIEF)
 		.map(([name, { severity, many }]) => node("li", { class: severity }, node("a", {
-			href: to("alerts", kind, id, name) }, node("b", {}, f.count(many)), " ", nameOf(name))))));
+			href: to("alerts", kind, id, name) }, nameOf(name), colon(), node("b", {}, f.count(many)))))));
 }

@@ -5,7 +5,7 @@ import "./chart.js";
 import * as f from "./format.js";
 import { called, card, changing, link, node, table, to, wholeOf } from "./parts.js";
 import { goal, outlook, plan } from "./plan.js";
-import { ask, askOrNull, path, shows, withoutPay } from "./source.js";
+import { ask, askOrNull, path, withoutPay } from "./source.js";
 import { aside, colon, word } from "./words.js";
 
 const MAIN = ["orders", "order_amount", "collected", "refunded", "commission"];
@@ -143,20 +143,28 @@ function first(month, today, now, then, row, goalOfToday) {
 		goalOfToday ? word("ofDay", f.money(goalOfToday.target), f.percent(f.share(money, goalOfToday.target))) : null],
 		...[1, 7].map((days) => f.dayBefore(today, days)).map((day) => [f.dayName(day), f.money(on(day).collected)])]
 		: [[word("refunded"), sum("refunded")]];
+	// What is planned ends before today. As in the forecast, today's money is ahead only above today's plan.
+	const ofToday = row && goalOfToday?.measure === row.measure
+		? Math.max(0, Math.min(goalOfToday.actual, goalOfToday.target)) : 0;
 	// A link to a unit may leave out what people earn.
-	return plan(month, total(now.days, "collected"), row, total(now.days, "commission")
-		? [...beside, [word("commission"), sum("commission")]] : beside, !today);
+	return plan(month, total(now.days, "collected"), ofToday ? { ...row, planned: row.planned + ofToday } : row,
+		total(now.days, "commission") ? [...beside, [word("commissionOfMonth"), sum("commission")]] : beside, !today);
 }
 
 const BELOW = { company: ["region", "city", "team", "payee", "channel", "partner", "campaign", "project", "product"],
 	region: ["city", "team", "payee"], city: ["team", "payee"], team: ["payee"] };
 const OF_ORDERS = ["orders", "order_amount", "quantity", "collected", "refunded", "commission"];
 
-// By what a figure of a scope can be divided. A pair such as a team's money by channel is not kept.
-export const divides = (kind, measure) => [...(BELOW[kind] ?? []), ...(OF_ORDERS.includes(measure) ? ["order"] : [])];
+// Only of these are all orders found, so that a unit's or person's add up by channel.
+const PAID = ["collected", "refunded"], SELLERS = ["region", "city", "team", "payee"];
+
+// By what a figure of a scope can be divided.
+export const divides = (kind, measure) => [...(BELOW[kind] ?? []),
+	...(SELLERS.includes(kind) && PAID.includes(measure) ? ["channel"] : []),
+	...(OF_ORDERS.includes(measure) ? ["order"] : [])];
 
 // Where a figure of a scope is seen by its parts.
-const opens = (kind, id, period, name) => (kind === "payee" && shows().pay ? to("person", id, period)
+const opens = (kind, id, period, name) => (kind === "payee" && name === "commission" ? to("person", id, period)
 	: divides(kind, name).length ? to("split", kind, id, period, name) : null);
 
 // Figures of a scope by the days of a month, against the days before; today: the latest of them, in

@@ -251,15 +251,17 @@ export async function person(id, month, from = "") {
 	const [answer, taken, more, ranked] = await Promise.all([lines(id, month, from),
 		lines(id, month, "deducted", DEDUCTIONS), ask(path("statements", id, month)), placesOf("payee", id, month)]);
 	const [, partner] = /^partner:(.+)/.exec(id) ?? [], closed = more.statement;
+	// Once its period is over nothing is missing to a tier or prize: it cannot be reached any more.
+	const tiers = more.windows.map((row) => (f.hasEnded(row.period ?? month) ? { ...row, next_from: undefined } : row));
+	const ranks = ranked.map((row) => (f.hasEnded(row.period) ? { ...row, next_prize: undefined } : row));
 	const some = from === "deducted" || from === "all";
 	const tab = (words, here, ...rest) => node("a", { href: to("person", id, month, ...rest),
 		"aria-current": here ? "true" : null }, words), paid = answer.lines.filter((line) => line.amount);
 	return [title(called(id, more.payee_name)), months(month, (other) => to("person", id, other)),
 		partner ? tabsOf("partner", partner, month, "lines", true) : tabsOf("payee", id, month, "lines"),
-		own(answer.pay, month, closed, closed ? [] : ahead(more.windows, ranked)),
+		own(answer.pay, month, closed, closed ? [] : ahead(tiers, ranks)),
 		await deductions(taken.lines, more.bonuses), statement(closed),
-		windows(more.windows.filter((row) => row.period || !closed).map((row) => (closed && f.hasEnded(row.period)
-			? { ...row, next_from: undefined } : row))), places(ranked), bonuses(more.bonuses),
+		windows(tiers.filter((row) => row.period || !closed)), places(ranks), bonuses(more.bonuses),
 		node("h2", {}, `${word("lines")}${aside(f.count(answer.total))}`),
 		node("div", { class: "tabs" }, tab(word("newestFirst"), !some),
 			tab(word("onlyDeducted"), from === "deducted", "deducted"), tab(word("toPrint"), from === "all", "all")),

@@ -4,66 +4,80 @@ import { bar, divides } from "./figures.js";
 import * as f from "./format.js";
 import { asof, empty } from "./freshness.js";
 import { called, node, now, periods, rowLink, sortable, title, to, wholeOf } from "./parts.js";
-import { askOrNull, path, shows } from "./source.js";
+import { askOrNull, path } from "./source.js";
 import { colon, teach, word } from "./words.js";
 
-// What is below a row of a split.
-function next(row, by, period, measure) {
+// What is below a row of a split. Below a channel of a unit or person are their own orders in it.
+function next(row, { kind, id, by, period }, measure) {
 	if (by === "order")
 		return to("order", row.id);
-	if (by === "payee" && shows().pay && f.isMonth(period))
+	if (by === "channel" && kind !== "company")
+		return to("split", kind, id, period, measure, "order", row.id);
+	if (by === "payee" && measure === "commission" && f.isMonth(period))
 		return to("person", row.id, period);
 	return divides(by, measure).length ? to("split", by, row.id, period, measure) : to("scope", by, row.id, period);
 }
 
 // How much of the figure the rows have together, and why not all of it.
-function together(found, by, measure, sum) {
+function together(found, measure, sum, channel) {
 	const whole = found.figures[measure] ?? 0;
 	if (found.rows.length < found.total)
 		return word("shownOf", f.count(found.rows.length), f.count(found.total));
-	return word(sum === whole ? "consistsOf" : by === "order" ? "ordersOf" : "partlyOf", f.figure(measure, sum),
-		f.figure(measure, whole));
+	return word(channel ? "inChannel" : sum === whole ? "consistsOf" : found.by === "order" ? "ordersOf" : "partlyOf",
+		f.figure(measure, sum), f.figure(measure, whole), channel);
 }
 
-function parts(found, by, period, measure, where) {
+function parts(found, measure, where, channel) {
 	const rows = found.rows.map((row) => ({ ...row, value: row.figures[measure] })).filter((row) => row.value)
-		.sort((a, b) => b.value - a.value);
-	const sum = rows.reduce((all, row) => all + row.value, 0), most = rows[0]?.value ?? 0;
-	return rows.length ? sortable(`split-${by}`, together(found, by, measure, sum), [
-		{ head: word(by), sort: (row) => row.name ?? row.id, cell: (row) => rowLink(row, next(row, by, period, measure)) },
+		.sort((a, b) => !a.id - !b.id || b.value - a.value);
+	const sum = rows.reduce((all, row) => all + row.value, 0), most = Math.max(...rows.map((row) => row.value));
+	return rows.length ? [sortable(`split-${found.by}`, together(found, measure, sum, channel), [
+		{ head: word(found.by), sort: (row) => row.name ?? row.id,
+			cell: (row) => (row.id ? rowLink(row, next(row, found, measure)) : word("notTraced")) },
 		{ head: word(measure), number: true, sort: (row) => row.value, cell: (row) => f.figure(measure, row.value) },
-		by === "order" ? { head: word("lately"), time: true, sort: (row) => row.time, cell: (row) => f.instant(row.time) }
+		found.by === "order"
+			? { head: word("lately"), time: true, sort: (row) => row.time, cell: (row) => f.instant(row.time) }
 			: { head: "", cell: (row) => bar(row.value, most) },
 		{ head: word("ofAll"), number: true, cell: (row) => f.percent(f.share(row.value, sum)) }],
-	rows, wholeOf(found, where))
+	rows, wholeOf(found, where)), rows.every((row) => row.id) ? null : node("p", { class: "hint" }, word("notTracedIs"))]
 		: node("p", {}, word("nothing"));
 }
 
+// channel: of orders, those of that one alone.
 export async function split(kind = "company", id = "all", period = "", measure = "collected",
-	by = divides(kind, measure)[0]) {
+	by = divides(kind, measure)[0], channel = "") {
 	const live = period ? null : await now();
 	period ||= live.month?.period ?? "";
 	if (!period)
 		return [title(word(measure)), ...empty(live)];
-	const where = path("parts", kind, id, by, period), found = await askOrNull(`${where}?count=1000`);
+	const where = path("parts", kind, id, by, period) + (channel && `?channel=${encodeURIComponent(channel)}`);
+	const offered = divides(kind, measure).includes(by);
+	const found = offered ? await askOrNull(`${where}${channel ? "&" : "?"}count=1000`) : null;
 	return [title([`${word(measure)}${colon()}`, ...(kind === "company" ? [word(kind)] : called(id, found?.name)),
 		` ${f.monthName(period)}`]),
-	periods(period, (other) => to("split", kind, id, other, measure, by), true),
+	periods(period, (other) => to("split", kind, id, other, measure, by, ...(channel ? [channel] : [])), true),
 	node("div", { class: "tabs" }, divides(kind, measure).map((one) => node("a", {
-		href: to("split", kind, id, period, measure, one), "aria-current": one === by ? "true" : null },
+		href: to("split", kind, id, period, measure, one), "aria-current": one === by && !channel ? "true" : null },
 	word("by", word(one))))),
-	!found ? node("p", {}, word("noSuchSplit")) : found.complete === false ? node("p", {}, word("tooMany"))
-		: parts(found, by, period, measure, where),
+	!found ? node("p", {}, word(offered ? "needsKafka" : "noSuchSplit"))
+		: found.complete === false ? node("p", {}, word("tooMany")) : parts(found, measure, where, channel),
 	found ? asof(found) : null].flat();
 }
 
 teach({
 	by: ["by {0}", "按{0}"],
 	consistsOf: ["Together {0}", "合计 {0}"],
+	inChannel: ["Channel {2}: together {0} of {1}", "渠道 {2}：合计 {0}，总计 {1}"],
 	partlyOf: ["Together {0} of {1}: some belongs to none of these, or to two.", "合计 {0}，总计 {1}：部分未归类，或归属多项。"],
-	ordersOf: ["Together {0} of {1}: orders that nobody earns by are not listed.", "合计 {0}，总计 {1}：无人计提的订单未列出。"],
-	tooMany: ["These are too many orders to list. Open a unit or a person.", "订单过多，无法列出。请打开某个组织或人员查看。"],
+	ordersOf: ["Together {0} of {1}: only orders with a commission line in this period are listed, so no unpaid ones.",
+		"合计 {0}，总计 {1}：仅列出本期有提成明细的订单，不含未付款订单。"],
+	notTraced: ["Channel not known", "渠道未知"],
+	notTracedIs: ["Channel not known: money that is still being counted, or has no commission line in this period, "
+		+ "as when it was reported after its month was closed. The channels above are off by that much.",
+	"渠道未知：仍在统计中，或本期没有提成明细的款项（如月结后补报）。以上各渠道合计与总数相差此金额。"],
+	tooMany: ["This period has too many orders to look through. Choose a single month, a smaller unit or a person.",
+		"本期订单过多，无法逐一统计。请选择单个月份、下级组织或人员。"],
 	lately: ["Latest change", "最近变动"],
-	noSuchSplit: ["The company keeps no list of people by this figure. Open a team to see its people.",
-		"公司未按此项保存人员排行。请打开团队查看其人员。"],
+	noSuchSplit: ["This figure cannot be split that way.", "此指标无法按该方式拆分。"],
+	needsKafka: ["For this the service has to ask Kafka (dashboard.kafka).", "此功能需要服务连接 Kafka（dashboard.kafka）。"],
 });

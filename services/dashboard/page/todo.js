@@ -223,12 +223,31 @@ function group(one, responds) {
 // What was shown keeps its place; what is no longer there is marked, where all that are open were read.
 function keep(rows, whole) {
 	const now = new Map(rows.map((alert) => [alert.alert_key, alert]));
+	const opening = !seen.size;
 	for (const [key, alert] of seen)
-		seen.set(key, now.get(key) ?? { ...alert, gone: whole });
+		seen.set(key, { ...alert, gone: whole });
 	for (const [key, alert] of now)
-		seen.set(key, alert);
+		seen.set(key, { ...alert, late: seen.get(key)?.late ?? !opening });
 	return [...seen.values()];
 }
+
+// Among those of its kind a new one would push down all that follow.
+function newcomers(rows) {
+	return rows.length ? node("section", { class: "todo", "aria-label": word("cameSince") },
+		node("h2", {}, word("cameSince"), " ", node("small", {}, f.count(rows.length))),
+		node("p", { class: "acts" }, node("button", { type: "button", name: "anew" }, word("sortIn"))),
+		node("ul", { class: "alerts" }, rows.slice(0, FOLD).map((alert) => {
+			const made = item(alert, false);
+			made.prepend(node("span", {}, nameOf(kindOf(alert))));
+			return made;
+		}))) : null;
+}
+document.addEventListener("click", ({ target }) => {
+	if (target.name !== "anew")
+		return;
+	seen = new Map();
+	dispatchEvent(new Event("changed"));
+});
 
 function who() {
 	return node("p", { class: "who" }, node("label", { for: "by" }, word("yourId")), " ",
@@ -242,11 +261,12 @@ export async function alerts(kind = "company", id = "all", only = "") {
 	const answer = await ask(`${path("alerts", kind, id)}?count=${READ}`);
 	if (!seen.size)
 		sorted = [];
-	const found = kinds(keep(answer.rows, answer.complete && answer.rows.length === answer.total));
+	const rows = keep(answer.rows, answer.complete && answer.rows.length === answer.total)
+		.filter((alert) => kindOf(alert).startsWith(only));
+	const found = kinds(rows.filter((alert) => !alert.late));
 	const open = answer.total - answer.acknowledged;
 	sorted.push(...found.map(({ key }) => key).filter((key) => !sorted.includes(key)));
-	const shown = sorted.map((key) => found.find((one) => one.key === key)).filter((one) => one && (!only
-		|| one.key.startsWith(only)));
+	const shown = sorted.map((key) => found.find((one) => one.key === key)).filter(Boolean);
 	return [title([word("alerts"), ...(kind === "company" ? [] : [`${colon()}${word(kind)} `,
 		...called(id, answer.name)])]),
 	kind === "company" && !only ? null : node("p", {}, link(word("alertsOfCompany"), "alerts")),
@@ -256,11 +276,14 @@ export async function alerts(kind = "company", id = "all", only = "") {
 	answer.responds && answer.total ? who() : null,
 	answer.total && !answer.responds && shows().all
 		? node("p", {}, word(token.get() ? "respondsNot" : "respondsElsewhere")) : null,
-	shown.map((one) => group(one, answer.responds)), answer.rows.length < answer.total ? node("p", {},
+	shown.map((one) => group(one, answer.responds)), newcomers(rows.filter((alert) => alert.late)),
+	answer.rows.length < answer.total ? node("p", {},
 		word("shownOf", f.count(answer.rows.length), f.count(answer.total))) : null, asof(answer)].flat(2);
 }
 
 teach({
+	cameSince: ["New since you opened this list", "打开列表后的新告警"],
+	sortIn: ["Sort them into the list", "并入列表"],
 	allAlerts: ["all {0}", "全部 {0} 条"],
 	alertsOfCompany: ["Alerts of the whole company", "全公司告警"],
 	alertCounts: ["{0} critical, {1} warnings, {2} for information.", "严重 {0}，警告 {1}，提示 {2}。"],
