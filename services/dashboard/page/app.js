@@ -274,7 +274,7 @@ async function show(again) {
 			performance.mark("shown");
 		shown = text;
 		entitle();
-		if (!again) {
+		if (returning) { // also where a slow first reading was overtaken by this one
 			at("main").focus({ preventScroll: true });
 			comeBack();
 		}
