@@ -53,8 +53,8 @@ installation grows.
 
 - **Memory comes first**: Redis keeps every order.
   [`lines.expire.months`](RUNBOOK.md#redis-fills-up)
-  takes the commission lines of old months out; the alert `TallyworksRedisFullSoon` comes a month
-  before Redis is full.
+  takes the commission lines of old months out, and of an [archived](ARCHIVE.md) order only an
+  offset stays. The alert `TallyworksRedisFullSoon` comes a month before Redis is full.
 - **Cores**: from a backlog, where writes are largest, to a steady stream of small ones. Further
   copies of the log cost the brokers more.
 - **Processes and partitions** suffice for the dearer end, with each core {busy:.0%} busy. Choose
