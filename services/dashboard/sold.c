@@ -444,9 +444,8 @@ static int compare_channels(const void *left, const void *right)
 }
 
 /* They add up to the figures: the last one has the difference, if there is any. */
-static unsigned channels_of(struct search *s, const struct redis_answer *hash, struct channel **out)
+static unsigned add_up(struct search *s, const struct redis_answer *hash, struct channel *channels)
 {
-	struct channel *channels = arena_zalloc(s->v->arena, (s->count + 1) * sizeof(*channels));
 	struct figures rest = { 0 };
 	unsigned count = 0;
 
@@ -468,7 +467,6 @@ static unsigned channels_of(struct search *s, const struct redis_answer *hash, s
 	if (rest.collected_minor || rest.refunded_minor)
 		channels[count++] = (struct channel){ .collected_minor = rest.collected_minor,
 			                              .refunded_minor = rest.refunded_minor };
-	*out = channels;
 	return count;
 }
 
@@ -492,8 +490,8 @@ static void put_channel(struct view *v, const struct channel *channel)
 static void put_channels(struct search *s, const struct redis_answer *figures)
 {
 	const struct route *r = s->v->route;
-	struct channel *channels = NULL;
-	unsigned count = s->too_many ? 0 : channels_of(s, figures, &channels);
+	struct channel *channels = arena_zalloc(s->v->arena, (s->count + 1) * sizeof(*channels));
+	unsigned count = s->too_many ? 0 : add_up(s, figures, channels);
 
 	parts_begin(s->v, figures, count);
 	for (int64_t i = r->from - 1; i < count && i < r->from - 1 + r->count; i++)
