@@ -60,8 +60,16 @@ class Node(RedisServer):
         super().kill()
 
     def __call__(self, *words: Any) -> Any:
-        with Redis(self.url) as redis:
-            return redis.command(*words)
+        """Waits for one that has become a replica and loads its master's keys."""
+        deadline = time.monotonic() + WAIT_S
+        while True:
+            try:
+                with Redis(self.url) as redis:
+                    return redis.command(*words)
+            except RedisError as error:
+                if not str(error).startswith("LOADING") or time.monotonic() > deadline:
+                    raise
+            time.sleep(0.05)
 
     def is_asked(self, *words: object) -> None:
         """Returns when it has run a command that begins so."""
