@@ -36,6 +36,7 @@ from debian_root import OUTER, STEP_S, Root, own_network, roots  # noqa: E402
 from rig import ROOT, offsets  # noqa: E402
 from rig.servers import Broker, RedisServer  # noqa: E402
 from rig.stage import main, must  # noqa: E402
+from rig.workers import WORKERS  # noqa: E402
 
 DOCKERFILE = "deploy/Dockerfile"
 KAFKA_PORT, REDIS_PORT, PARTITIONS = 19092, 6379, 8
@@ -277,7 +278,7 @@ def must_show(link: str, host: str) -> None:
     live: dict[str, Any] = json.loads(get("/api/v1/live"))
     must(live["company"] and live["month"]["figures"]["collected"] > 0, f"the page shows {live}")
     health = json.loads(get("/api/v1/health"))
-    must(health["well"] and len(health["workers"]) == 6, f"the page says {health}")
+    must(health["well"] and len(health["workers"]) == len(WORKERS), f"the page says {health}")
 
 
 def must_work(images: dict[str, Image], scratch: Path) -> None:
