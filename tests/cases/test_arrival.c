@@ -639,7 +639,8 @@ static struct str joined(yyjson_val *credit, const char *const *names)
 	return buf_str(&out);
 }
 
-/* A later credit takes the place of what an earlier one said, or takes it back. */
+/* A later credit takes the place of what an earlier one said, or takes it back. Where a sale moves
+ * within its day, the new credit may come before the old one with the same key is taken back. */
 static void learn(struct credited *all, unsigned *count, yyjson_val *credit)
 {
 	static const char *const keys[] = { "order_id",   "payee_id",  "role", "on",     "indirect",
@@ -647,14 +648,15 @@ static void learn(struct credited *all, unsigned *count, yyjson_val *credit)
 	static const char *const values[] = { "net_before", "net_after",  "level", "plan_id",
 		                              "team_id",    "partner_id", NULL };
 	struct str key = joined(credit, keys);
-	unsigned i = 0;
+	bool corrects = yyjson_obj_get(credit, "was") != NULL;
+	unsigned i = corrects ? 0 : *count;
 
 	while (i < *count && !str_eq(all[i].key, key))
 		i++;
 	assert_true(i < 4096);
-	assert_int_equal(i < *count, yyjson_obj_get(credit, "was") != NULL);
+	assert_int_equal(i < *count, corrects);
 	if (yyjson_get_bool(yyjson_obj_get(credit, "withdrawn"))) {
-		all[i] = all[--*count];
+		memmove(&all[i], &all[i + 1], (--*count - i) * sizeof(*all));
 		return;
 	}
 	all[i] = (struct credited){ key, joined(credit, values) };
@@ -688,6 +690,8 @@ static struct str credited(const struct plan *plan)
 	}
 	stage_free(stage);
 	qsort(all, count, sizeof(*all), credited_cmp);
+	for (unsigned i = 1; i < count; i++)
+		assert_false(str_eq(all[i - 1].key, all[i].key));
 	buf_init(&out, &texts);
 	for (unsigned i = 0; i < count; i++)
 		buf_printf(&out, "%.*s: %.*s\n", STR_ARG(all[i].key), STR_ARG(all[i].value));
