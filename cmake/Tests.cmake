@@ -20,7 +20,7 @@ set(TALLY_TESTS_ALONE conformance/store_trouble integration/hand_over integratio
     faults/faults faults/proxy faults/strain)
 # These take the place of two.
 set(TALLY_TESTS_WIDE integration/add_a_worker integration/cluster integration/fault_matrix
-    tidy/lint)
+    integration/ctl_explain integration/dashboard_balances integration/dashboard_browser tidy/lint)
 # These begin first, in this order.
 set(TALLY_TESTS_FIRST conformance/broker_trouble integration/add_a_worker integration/upgrade
     integration/fault_matrix integration/cluster integration/strained integration/redis_emptied
