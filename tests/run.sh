@@ -11,7 +11,7 @@
 # environment: TALLY_SEED (a fixed seed for all seeded tests), TALLY_SIM_SECONDS (of each simulated
 #        application), TALLY_FUZZ_SECONDS (of each fuzz target), TALLY_TEST_KEEP=1 (keep the scratch
 #        folder), TALLY_TEST_FILTER (only tests whose name matches; a regular expression),
-#        TALLY_TEST_JOBS (tests of real parts at a time, which wait most of their time: 8, of slow
+#        TALLY_TEST_JOBS (tests of real parts at a time, which wait most of their time: 6, of slow
 #        ones 4), FAULTS (what of the fault matrix is tried: tests/faults/test_faults.py)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -94,7 +94,7 @@ run_levels() {
 # and both outcomes are said. Wrong figures have no second try.
 run_real() {
 	local report=$PWD/build/release/junit.xml again before
-	run_levels release "${TALLY_TEST_JOBS:-8}" "$@"
+	run_levels release "${TALLY_TEST_JOBS:-6}" "$@"
 	again=$(python3 tests/last_words.py --to-repeat "$report")
 	[ -n "$again" ] || return 0
 	python3 tests/last_words.py "$report"
