@@ -116,9 +116,11 @@ static bool is_ended(const rd_kafka_error_t *error)
 static struct rc start(struct kafka_broadcast *broadcast, const char *brokers)
 {
 	struct kafka_client *client = &broadcast->producer.client;
-	rd_kafka_error_t *error = rd_kafka_init_transactions(client->rk, KAFKA_CLUSTER_TIMEOUT_MS);
+	rd_kafka_error_t *error;
 	struct rc rc = OK;
 
+	kafka_producer_connect(&broadcast->producer);
+	error = rd_kafka_init_transactions(client->rk, KAFKA_CLUSTER_TIMEOUT_MS);
 	/* Its words are for a program, which could call again. */
 	if (rd_kafka_error_code(error) == RD_KAFKA_RESP_ERR__TIMED_OUT)
 		rc = rc_fail(RC_UNAVAILABLE, "no response within %d s",

@@ -7,14 +7,21 @@
 
 #include <string.h>
 
+#include "common/adapters/kafka/kafka_query.h"
 #include "common/adapters/system_clock.h"
 
 #define FULL_WAIT_MS 2
+#define CONNECT_WAIT_MS 400
 
 struct rc kafka_producer_open(struct kafka_producer *p, rd_kafka_conf_t *conf)
 {
 	p->topic_count = 0;
 	return kafka_client_open(&p->client, RD_KAFKA_PRODUCER, conf);
+}
+
+void kafka_producer_connect(struct kafka_producer *p)
+{
+	(void)kafka_query_answers(p->client.rk, CONNECT_WAIT_MS);
 }
 
 void kafka_producer_close(struct kafka_producer *p)

@@ -20,6 +20,9 @@ struct kafka_producer {
 
 /* The configuration is used up in any case. The struct starts zeroed. */
 struct rc kafka_producer_open(struct kafka_producer *, rd_kafka_conf_t *);
+/* Waits a moment for a broker. init_transactions tries again only after 500 ms if it finds none
+ * connected; whether there is any at all, it says itself. */
+void kafka_producer_connect(struct kafka_producer *);
 /* At once: what is still queued is thrown away. */
 void kafka_producer_close(struct kafka_producer *);
 /* Queues one message; waits while librdkafka's queue is full, timeout_ms at most. */

@@ -15,6 +15,7 @@
 #define BATCH_RECORDS 1000
 #define BATCH_BYTES 1048576
 #define POLL_MS 100
+#define START_MS 400
 #define SILENCE_MS 10000 /* no record and no end for so long: the cluster is away */
 
 struct read_job {
@@ -56,6 +57,16 @@ static struct rc configure(const struct kafka_options *options, rd_kafka_conf_t 
 	return OK;
 }
 
+/* librdkafka, too, can ask for the log's start, but waits 500 ms if it knows no leader yet. */
+static int64_t log_start(rd_kafka_t *rk, const char *topic)
+{
+	int64_t start, end;
+
+	return rd_kafka_query_watermark_offsets(rk, topic, 0, &start, &end, START_MS)
+	               ? RD_KAFKA_OFFSET_BEGINNING
+	               : start;
+}
+
 static struct rc open_at(struct reading *r, int64_t from)
 {
 	const struct kafka_options *options = r->reader->options;
@@ -76,7 +87,7 @@ static struct rc open_at(struct reading *r, int64_t from)
 	rd_kafka_poll_set_consumer(r->client.rk);
 	list = rd_kafka_topic_partition_list_new(1);
 	rd_kafka_topic_partition_list_add(list, options->reference_topic, 0)->offset =
-		from > 0 ? from : RD_KAFKA_OFFSET_BEGINNING;
+		from > 0 ? from : log_start(r->client.rk, options->reference_topic);
 	error = rd_kafka_assign(r->client.rk, list);
 	rd_kafka_topic_partition_list_destroy(list);
 	return kafka_fail(error, "reading the reference topic");

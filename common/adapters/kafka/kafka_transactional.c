@@ -96,6 +96,7 @@ struct rc kafka_transactional_open(struct kafka_producer *p, const struct kafka_
 		rd_kafka_conf_set_stats_cb(conf, on_statistics);
 	}
 	TRY(kafka_producer_open(p, conf));
+	kafka_producer_connect(p);
 	do {
 		int64_t left_ms = until_ms - system_now_ms();
 
