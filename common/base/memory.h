@@ -43,11 +43,13 @@ static inline void *memory_room(void *items, unsigned count, unsigned *room, siz
 	return memory_resize(items, *room, size);
 }
 
-/* Asks the processor for memory that is read a little later. */
+/* Asks the processor for memory that is read a little later. Without the empty statement GCC takes
+ * a function that does nothing else for one without effect, and leaves its calls out. */
 static inline void memory_fetch(const void *from, size_t bytes)
 {
 	for (size_t at = 0; at < bytes; at += 64)
 		__builtin_prefetch((const char *)from + at);
+	__asm__ volatile("");
 }
 
 /* A copy with a NUL behind it. */

@@ -10,6 +10,7 @@
 #ifndef TALLY_BASE_TABLE_H
 #define TALLY_BASE_TABLE_H
 
+#include "common/base/memory.h"
 #include "common/base/str.h"
 
 struct table_slot {
@@ -40,7 +41,7 @@ void *table_find(const struct table *, uint64_t hash, table_same *same, const vo
 static inline void table_fetch_slot(const struct table *t, uint64_t hash)
 {
 	if (t->slots)
-		__builtin_prefetch(&t->slots[hash & t->mask]);
+		memory_fetch(&t->slots[hash & t->mask], 1);
 }
 /* An item with this hash if one stands in the first place, or NULL: only good for fetching it. */
 static inline const void *table_guess(const struct table *t, uint64_t hash)

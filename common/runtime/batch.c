@@ -537,6 +537,8 @@ void batch_seal(struct batch *b)
 			close_block(b, t, p, &b->blocks[t][p], last);
 	}
 	for (unsigned i = 0; i < b->changed_count; i++) {
+		if (i + 4 * FETCH_AHEAD < b->changed_count)
+			memory_fetch(b->changed[i + 4 * FETCH_AHEAD], sizeof(struct cell));
 		if (i + 2 * FETCH_AHEAD < b->changed_count)
 			cell_fetch(b->changed[i + 2 * FETCH_AHEAD]);
 		if (i + FETCH_AHEAD < b->changed_count)

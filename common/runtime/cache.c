@@ -214,15 +214,13 @@ void cache_fetch_place(const struct cache *cache, const struct cell_name *name)
 void cache_fetch_cell(const struct cache *cache, const struct cell_name *name)
 {
 	const struct cell *cell = table_guess(&cache->cells, name->hash);
-	if (!cell)
-		return;
-	for (const char *at = (const char *)cell; at < (const char *)(cell + 1) + 128; at += 64)
-		__builtin_prefetch(at);
+	if (cell)
+		memory_fetch(cell, sizeof(*cell));
 }
 
 void cell_fetch(const struct cell *cell)
 {
-	memory_fetch(cell, (size_t)(cell->id.ptr - (const char *)cell));
+	memory_fetch(cell + 1, cell->block - sizeof(*cell));
 }
 
 struct cell *cache_get(struct cache *cache, const struct cell_name *name)

@@ -70,7 +70,7 @@ struct cell *cache_get(struct cache *, const struct cell_name *);
  * a little later, for the cell. */
 void cache_fetch_place(const struct cache *, const struct cell_name *);
 void cache_fetch_cell(const struct cache *, const struct cell_name *);
-/* The same for a cell that is at hand, with all of its record. */
+/* The same for what lies behind a cell. It reads the cell, so that is asked for before. */
 void cell_fetch(const struct cell *);
 /* The cell's memory may have grown. */
 void cache_count(struct cache *, struct cell *);

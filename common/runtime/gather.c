@@ -8,6 +8,7 @@
 #include "common/runtime/share.h"
 
 #define SMALL_PAIRS 8192 /* of all partitions together: Redis takes them in 5 ms */
+#define FETCH_AHEAD 8    /* writes */
 
 void gathering_init(struct gathering *g)
 {
@@ -104,8 +105,11 @@ void gathering_add(struct gathering *g, struct batch *b)
 		g->room = 2 * (g->count + b->write_count);
 		g->writes = memory_resize(g->writes, g->room, sizeof(struct write *));
 	}
-	for (unsigned i = 0; i < b->write_count; i++)
+	for (unsigned i = 0; i < b->write_count; i++) {
+		if (i + FETCH_AHEAD < b->write_count)
+			table_fetch_slot(&g->latest, b->writes[i + FETCH_AHEAD].identity);
 		add_write(g, b, &b->writes[i]);
+	}
 }
 
 bool gathering_is_full(const struct gathering *g, unsigned shards)

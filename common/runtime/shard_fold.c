@@ -284,18 +284,28 @@ static bool fold_logic(struct shard *s, const struct item *item)
 
 #define FETCH_AHEAD 2 /* items */
 
-/* Asks for what is folded a little later: an item, the entities of one before it, and what those
- * point to of the next. */
+/* Asks for what is folded a little later, each thing once what points to it has come: an item, its
+ * cells, then their records and the event's data. */
 static void fetch_ahead(const struct chunk *c, unsigned next)
 {
 	unsigned near = next + FETCH_AHEAD, far = near + FETCH_AHEAD, farthest = far + FETCH_AHEAD;
+	const struct item *item;
 
 	if (farthest < c->item_count)
 		memory_fetch(&c->items[farthest], sizeof(struct item));
 	for (unsigned i = 0; far < c->item_count && i < c->items[far].cell_count; i++)
-		cell_fetch(c->cells[c->items[far].first_cell + i]);
-	for (unsigned i = 0; near < c->item_count && i < c->items[near].cell_count; i++)
-		arena_fetch(&c->cells[c->items[near].first_cell + i]->memory);
+		memory_fetch(c->cells[c->items[far].first_cell + i], sizeof(struct cell));
+	if (near >= c->item_count)
+		return;
+	item = &c->items[near];
+	for (unsigned i = 0; i < item->cell_count; i++) {
+		cell_fetch(c->cells[item->first_cell + i]);
+		arena_fetch(&c->cells[item->first_cell + i]->memory);
+	}
+	if (item->kind != ITEM_EVENT)
+		return;
+	memory_fetch(item->event.data, item->input->data->size);
+	memory_fetch(item->event.key.ptr, item->event.key.len);
 }
 
 static bool fold_item(struct shard *s, struct item *item, int64_t now_ms)

@@ -8,6 +8,7 @@
 #include "common/base/must.h"
 
 #define SUMS_ARENA (64 * 1024)
+#define TEXT_BYTES 64 /* of a row, usually */
 
 void sums_init(struct sums *s, unsigned target_count)
 {
@@ -66,6 +67,9 @@ void sums_add(struct sums *s, unsigned target, const struct output *output, stru
 {
 	struct sum_list *list = list_of(s, target);
 	uint64_t hash = output->row_hash(row);
+	const void *likely = table_guess(&list->rows, hash);
+	if (likely) /* its record and texts were allocated right behind it */
+		memory_fetch(likely, sizeof(struct sum_row) + output->data->size + TEXT_BYTES);
 	struct sum_row *known =
 		table_find(&list->rows, hash, row_same, &(struct sum_key){ output, row });
 	if (known && output->row_add(known->row, row, &s->memory))

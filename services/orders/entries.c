@@ -258,17 +258,18 @@ bool entry_is_of(const struct entry *entry, const struct held *cause)
 	       str_eq(entry->refund_id, cause->refund_id);
 }
 
-struct side side_of(const struct order *order, const struct party *party, const struct entry *entry,
-                    bool all)
+void side_init(struct side *side, const struct order *order, const struct party *party,
+               const struct entry *entry, bool all)
 {
-	struct side side = { .order = order, .party = party, .entry = entry };
 	int64_t most = all || !entry ? INT64_MAX : order->amount_minor;
 
-	if (entry) {
-		crediting_shares(party->payees, party->count,
-		                 entry->before < most ? entry->before : most, side.before);
-		crediting_shares(party->payees, party->count,
-		                 entry->after < most ? entry->after : most, side.after);
-	}
-	return side;
+	side->order = order;
+	side->party = party;
+	side->entry = entry;
+	if (!entry)
+		return;
+	crediting_shares(party->payees, party->count, entry->before < most ? entry->before : most,
+	                 side->before);
+	crediting_shares(party->payees, party->count, entry->after < most ? entry->after : most,
+	                 side->after);
 }

@@ -58,10 +58,11 @@ struct side {
 	const struct order *order;
 	const struct party *party;
 	const struct entry *entry; /* NULL: there was none, or is none any more */
-	int64_t before[LIMIT_SPLITS], after[LIMIT_SPLITS];
+	int64_t before[LIMIT_SPLITS], after[LIMIT_SPLITS]; /* set for an entry's payees only */
 };
 /* all: else of no more than the order's amount. */
-struct side side_of(const struct order *, const struct party *, const struct entry *, bool all);
+void side_init(struct side *, const struct order *, const struct party *, const struct entry *,
+               bool all);
 
 /* By kind and turn; 0: the same event's. */
 int entry_cmp(const struct entry *, const struct entry *);

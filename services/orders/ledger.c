@@ -308,9 +308,10 @@ static void change_accounts(const struct difference *d, const struct pair *pair,
 	const struct accounts *accounts = &d->now->accounts[kind];
 	/* Contract "Payments above the amount": they earn nothing. */
 	bool all = kinds[kind].entry != ENTRY_MONEY;
-	struct side old = side_of(d->before->order, &d->old->party, pair->old, all);
-	struct side now = side_of(d->after->order, &d->now->party, pair->now, all);
+	struct side old, now;
 
+	side_init(&old, d->before->order, &d->old->party, pair->old, all);
+	side_init(&now, d->after->order, &d->now->party, pair->now, all);
 	for (uint32_t i = 0; i < accounts->count; i++) {
 		const struct account *account = &accounts->items[i];
 		const struct account *was = find_account(known, account->who->payee_id);
@@ -349,11 +350,13 @@ static void change_credits(struct difference *d)
 static void change_figures(const struct difference *d)
 {
 	for (uint32_t i = 0; i < d->count; i++) {
-		struct side old = side_of(d->before->order, &d->old->party, d->pairs[i].old, true);
-		struct side now = side_of(d->after->order, &d->now->party, d->pairs[i].now, true);
+		struct side old, now;
 
-		if (d->pairs[i].kind != ENTRY_UNITS)
-			figures_change(d->f, &old, &now);
+		if (d->pairs[i].kind == ENTRY_UNITS)
+			continue;
+		side_init(&old, d->before->order, &d->old->party, d->pairs[i].old, true);
+		side_init(&now, d->after->order, &d->now->party, d->pairs[i].now, true);
+		figures_change(d->f, &old, &now);
 	}
 }
 

@@ -198,22 +198,27 @@ static const struct entity *seat_entity_of(struct str role)
 }
 
 /* In a role the id begins with it. */
-static void name_parts(struct str role, const struct str *parts, size_t count, struct naming *out)
+static void begin_name(struct naming *out, const struct entity *entity, struct str role)
 {
+	out->entity = entity;
 	out->parts[0] = role;
-	out->parts[1] = STR(":");
-	out->count = role.ptr ? 2 : 0;
-	memcpy(out->parts + out->count, parts, count * sizeof(*parts));
-	out->count += count;
+	out->count = role.ptr != NULL;
+}
+
+static void add_part(struct naming *out, struct str part)
+{
+	if (out->count)
+		out->parts[out->count++] = STR(":");
+	out->parts[out->count++] = part;
 }
 
 void figures_name(enum family family, const struct scope *scope, struct str period,
                   struct naming *out)
 {
-	struct str parts[] = { scope->kind, STR(":"), scope->id, STR(":"), period };
-
-	out->entity = figures_entity(family, scope->role);
-	name_parts(scope->role, parts, 5, out);
+	begin_name(out, figures_entity(family, scope->role), scope->role);
+	add_part(out, scope->kind);
+	add_part(out, scope->id);
+	add_part(out, period);
 }
 
 void seat_name(struct str role, struct str payee_id, const struct unit *unit, struct str period,
@@ -222,11 +227,12 @@ void seat_name(struct str role, struct str payee_id, const struct unit *unit, st
 	struct buf id = { .ptr = out->escaped, .room = sizeof(out->escaped) };
 
 	buf_put_key_part(&id, unit->id); /* so that a seat's owner can be read from its name */
-	out->entity = seat_entity_of(role);
-	name_parts(role,
-	           (struct str[]){ STR("payee:"), payee_id, STR(":"), unit->kind, STR(":"),
-	                           buf_str(&id), STR(":"), period },
-	           8, out);
+	begin_name(out, seat_entity_of(role), role);
+	add_part(out, STR("payee"));
+	add_part(out, payee_id);
+	add_part(out, unit->kind);
+	add_part(out, buf_str(&id));
+	add_part(out, period);
 }
 
 void naming_read(const struct naming *naming, struct reads *reads)
@@ -246,15 +252,16 @@ void row_reads(const struct event *event, struct reads *reads)
 		return;
 	for (enum family f = 0; f < FAMILIES; f++) {
 		for (enum period_kind period = PERIOD_DAY; period < PERIOD_KINDS; period++) {
-			struct period_name name = period_of(period, m->day);
+			struct period_name name;
 
 			if (!row.has[f] || !has_period(row.periods, period))
 				continue;
+			name = period_of(period, m->day);
 			figures_name(f, &scope, period_str(&name), &naming);
 			naming_read(&naming, reads);
 		}
 	}
-	for (enum period_kind period = PERIOD_DAY; period < PERIOD_KINDS; period++) {
+	for (enum period_kind period = PERIOD_DAY; row.seats && period < PERIOD_KINDS; period++) {
 		struct period_name name = period_of(period, m->day);
 
 		for (unsigned u = 0; u < UNITS && has_period(row.seat_periods, period); u++) {

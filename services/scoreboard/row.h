@@ -57,7 +57,7 @@ struct unit {
 /* Which entity, and its id in parts, for reads_add() and view_find(). They may point into it. */
 struct naming {
 	const struct entity *entity;
-	struct str parts[10];
+	struct str parts[11];
 	size_t count;
 	char escaped[3 * LIMIT_ID_BYTES];
 };

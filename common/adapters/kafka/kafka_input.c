@@ -23,6 +23,7 @@
 
 #define HANDFULS_KEPT 4 /* containers of taken records that are kept for reuse */
 #define HANDFUL_FIRST_BYTES 4096
+#define RECORDS_AHEAD 6
 #define HEARTBEAT_MS_MOST 1000
 #define POLL_INTERVAL_MS 60000 /* or the session's time, where that is longer */
 
@@ -329,10 +330,24 @@ static void handful_free(struct handful *handful)
 	free(handful);
 }
 
+/* Another thread has put them there. A record's headers lie behind its value, and are read first. */
+static void fetch_ahead(const struct partition *p)
+{
+	const rd_kafka_message_t *record;
+
+	if (p->ahead_count <= 2 * RECORDS_AHEAD)
+		return;
+	memory_fetch(p->ahead[p->ahead_from + 2 * RECORDS_AHEAD], sizeof(*record));
+	record = p->ahead[p->ahead_from + RECORDS_AHEAD];
+	if (record->payload)
+		memory_fetch((const char *)record->payload + record->len, 1);
+}
+
 static void handful_add(struct handful *handful, struct partition *p)
 {
 	rd_kafka_message_t *record = p->ahead[p->ahead_from];
 
+	fetch_ahead(p);
 	p->ahead_from++;
 	p->ahead_count--;
 	p->at_end = false;

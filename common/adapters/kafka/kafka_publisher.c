@@ -25,6 +25,8 @@
 #include "common/base/log.h"
 #include "common/base/must.h"
 
+#define FETCH_AHEAD 4 /* outputs */
+
 enum publish_task { PUBLISH_TRANSACTION, PUBLISH_REOPEN, PUBLISH_LOOK };
 
 struct publish_job {
@@ -184,16 +186,25 @@ static enum publish_result give_up(struct kafka_publisher *p, enum transactional
 	return judged == TRANSACTIONAL_ABORT ? abort_transaction(p) : PUBLISH_UNKNOWN;
 }
 
+/* Another thread has made them a while ago; the value is not looked at here. */
+static void fetch_outgoing(const struct outgoing *out)
+{
+	memory_fetch(out->key.ptr, out->key.len);
+	memory_fetch(out->headers, (out->header_count + 1) * sizeof(*out->headers));
+}
+
 static struct rc produce_all(struct kafka_publisher *p, const struct transaction *transaction)
 {
 	for (unsigned i = 0; i < transaction->carried_count; i++) {
 		const struct carried *carried = &transaction->carried[i];
 
 		for (unsigned j = 0; j < carried->outgoing_count; j++) {
-			struct rc rc =
-				kafka_producer_send(&p->producer, &carried->outgoing[j], NULL,
-			                            p->options->transaction_timeout_ms);
+			struct rc rc;
 
+			if (j + FETCH_AHEAD < carried->outgoing_count)
+				fetch_outgoing(&carried->outgoing[j + FETCH_AHEAD]);
+			rc = kafka_producer_send(&p->producer, &carried->outgoing[j], NULL,
+			                         p->options->transaction_timeout_ms);
 			if (!rc_ok(rc) && !p->producer.stuck)
 				p->blamed = carried->partition;
 			p->failed |= p->producer.stuck;
