@@ -113,6 +113,33 @@ static bool advance(struct wave *wave, const struct progress *progress, unsigned
 	return wave->passed >= passes;
 }
 
+/* While one partition has not reached its end nothing is decided, and a look at all workers costs
+ * the brokers three requests for each: so only the first such partition's worker is watched. */
+static struct rc wait_for_first(struct session *session, const struct wave *wave,
+                                const struct progress *progress, int64_t until_ms)
+{
+	const struct progress_row *row = progress->rows, *end = row + progress->count;
+	const int64_t *wanted = wave->ends;
+	struct progress own;
+	struct arena arena;
+	struct rc rc;
+
+	while (row < end && progress_row_has_reached(row, *wanted)) {
+		row++;
+		wanted++;
+	}
+	if (row == end)
+		return OK;
+	arena_init(&arena, 4096);
+	do {
+		arena_clear(&arena);
+		rc = progress_look(session, row->fleet, 1, &arena, &own);
+	} while (rc_ok(rc) && !progress_row_has_reached(&own.rows[row->partition], *wanted) &&
+	         progress_wait(until_ms));
+	arena_release(&arena);
+	return rc;
+}
+
 /* Ends never go down, so equal sums are equal ends. */
 static struct rc wait_settled(struct session *session, const struct fleet *fleets, unsigned count,
                               int64_t until_ms, struct arena *arena, struct progress *progress)
@@ -134,8 +161,10 @@ static struct rc wait_settled(struct session *session, const struct fleet *fleet
 			return OK;
 		else
 			settled_ends = sum_of_ends(progress);
-		if (progress_wait(until_ms))
+		if (progress_wait(until_ms)) {
+			TRY(wait_for_first(session, &wave, progress, until_ms));
 			continue;
+		}
 		if (settled_ends < 0)
 			return rc_fail(RC_TRY_AGAIN,
 			               "timeout: only %u of %u partitions are settled",
