@@ -190,8 +190,8 @@ class Bench:
 
     def sweep(self, name: str) -> None:
         """The same work on other numbers of partitions and processes."""
-        found = sweep.Sweep(self.empty_place, self.scratch, Ladder(self.options.events // 2),
-                            self.server_pids(), say).run(self.options.turns)
+        found = sweep.Sweep(self.empty_place, self.scratch, self.ladder, self.server_pids(),
+                            say).run(self.options.turns)
         if not found["exact"]:
             self.inexact.append(name)
         self.figures[name] = found

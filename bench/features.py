@@ -23,6 +23,9 @@ from work import Ladder
 SETTLE_S = 1800
 PRODUCTS = [f"SKU{number:03}" for number in range(1, 501)]  # the ladder's
 FIRST_SELLER = re.compile(rb'"splits":\[\{"payee_id":("[^"]+")')
+CREATED = re.compile(rb'^([^\t\n]+)\t\{"specversion":"1.0","id":"(\w+)(",.*"type":")order.created'
+                     rb'(",.*"data":\{"order_id":"[^"]+",).*("amount":\d+,"currency":"CNY"\}\})\n',
+                     re.MULTILINE)
 PAYING = ("orders", "commissions")
 
 Records = list[dict]
@@ -48,6 +51,17 @@ def with_role(records: Records) -> Records:
                                            "role": "promoter", "rows": [{"rate_ppm": 10_000}]}])
 
 
+def with_role_by_piece(records: Records) -> Records:
+    return with_plan(records, components=[{"component_id": "brought", "on": "units",
+                                           "role": "promoter", "rows": [{"amount": 1000}]}])
+
+
+def signed(events: bytes) -> bytes:
+    """Pieces count when the contract is signed: each order's is at once."""
+    return CREATED.sub(rb'\g<0>\1\t{"specversion":"1.0","id":"signed-\2\3contract.signed\4\5\n',
+                       events)
+
+
 def promoted(events: bytes) -> bytes:
     """The first seller of each order has brought its buyer, too."""
     return FIRST_SELLER.sub(rb'"overlays":[{"payee_id":\1,"role":"promoter"}],\g<0>', events)
@@ -69,11 +83,16 @@ class Feature:
     leaves: str  # keys in Redis
     records: Callable[[Records], Records] = list
     events: Callable[[bytes], bytes] = bytes
+    beside: Feature | None = None  # what it is compared with; None: PLAIN
 
 
 PLAIN = Feature("a plan of rows", "pay:*")
+SIGNED = Feature("signed contracts", "pay:*", events=signed)
 FEATURES = (Feature("a plan with a monthly band", "totals:*", with_band),
-            Feature("an overlay on each order", "sales.promoter:*", with_role, promoted),
+            Feature("an overlay on each order, paid by the piece", "bonuses:*", with_role_by_piece,
+                    lambda events: promoted(signed(events)), SIGNED),
+            Feature("an overlay on each order, paid on each payment", "sales.promoter:*", with_role,
+                    promoted),
             Feature("reorder_days of each product", "balance:*", with_bounds),
             Feature("new and repeat customers", "buyer:*", with_customers))
 
@@ -102,11 +121,13 @@ class Features:
             [usage for usage in run.workers if usage.name.startswith(PAYING)])}
 
     def run(self, turns: int) -> dict[str, dict[str, float]]:
-        found = [[self.backlog(f"feature{turn}-{at}", feature)
-                  for at, feature in enumerate((PLAIN, *FEATURES))] for turn in range(turns)]
+        found = [{feature: self.backlog(f"feature{turn}-{at}", feature)
+                  for at, feature in enumerate((PLAIN, SIGNED, *FEATURES))}
+                 for turn in range(turns)]
         return {feature.words: {
-            whose: statistics.median(runs[at][whose] / runs[0][whose] for runs in found) - 1
-            for whose in ("all", "paying")} for at, feature in enumerate(FEATURES, 1)}
+            whose: statistics.median(runs[feature][whose] / runs[feature.beside or PLAIN][whose]
+                                     for runs in found) - 1
+            for whose in ("all", "paying")} for feature in FEATURES}
 
 
 def lines(found: dict[str, dict[str, float]]) -> list[str]:
