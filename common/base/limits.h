@@ -45,7 +45,7 @@
 #define LIMIT_TIME_AHEAD_MS INT64_C(86400000)  /* event time after the broker's timestamp */
 
 /* Batches and memory. [shared]: by the shards of a process, so that an event costs the same however
- * many it has (limit_share) */
+ * many it has (common/runtime/share.h) */
 #define LIMIT_BATCH_RECORDS 65536       /* records of batches [shared] */
 #define LIMIT_BATCH_BYTES 25165824      /* memory of batches [shared] */
 #define LIMIT_BATCH_PAIRS 65536         /* values that batches write, about [shared] */

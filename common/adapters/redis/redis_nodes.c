@@ -90,8 +90,8 @@ struct rc redis_nodes_named(struct redis_nodes *nodes, const struct redis_connec
 	unsigned at = 0;
 	int64_t port;
 
-	address = str_from(address, str_find(address, ' ') + 1);
-	address = str_from(address, str_find(address, ' ') + 1);
+	str_split(&address, ' '); /* ASK or MOVED */
+	str_split(&address, ' '); /* the slot */
 	port = cut_port(&address);
 	TRY(find(nodes, adviser, address, port, &at));
 	*out = nodes->all[at];

@@ -119,8 +119,7 @@ static bool is_clear(const struct count_header *h, const struct heading_row *r,
 	else if (names(r->row, product_id.name) && names(r->row, partner_id.name))
 		refuse(r, partner_id.name,
 		       "stock or accounts? A table has products or partners; the stock of a "
-		       "partner "
-		       "has it as its location_id");
+		       "partner has it as its location_id");
 	else if (h->location != NO_COLUMN && said.has_location)
 		refuse(r, location_id.name, "it names the locations; leave out --location");
 	else if (h->time == NO_COLUMN && !said.has_time)
