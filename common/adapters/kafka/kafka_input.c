@@ -330,7 +330,7 @@ static void handful_free(struct handful *handful)
 	free(handful);
 }
 
-/* Another thread has put them there. A record's headers lie behind its value, and are read first. */
+/* Another thread has written them. A record's headers lie behind its value, and are read first. */
 static void fetch_ahead(const struct partition *p)
 {
 	const rd_kafka_message_t *record;

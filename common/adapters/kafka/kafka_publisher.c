@@ -23,6 +23,7 @@
 #include "common/base/failpoint.h"
 #include "common/base/limits.h"
 #include "common/base/log.h"
+#include "common/base/memory.h"
 #include "common/base/must.h"
 
 #define FETCH_AHEAD 4 /* outputs */

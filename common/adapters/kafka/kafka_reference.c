@@ -15,7 +15,7 @@
 #define BATCH_RECORDS 1000
 #define BATCH_BYTES 1048576
 #define POLL_MS 100
-#define START_MS 400
+#define START_MS 400     /* for the answer where the log starts */
 #define SILENCE_MS 10000 /* no record and no end for so long: the cluster is away */
 
 struct read_job {

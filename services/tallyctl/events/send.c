@@ -305,8 +305,7 @@ const struct flag send_flags[] = {
 	{ "--dry-run", NULL, "validate only, send nothing" },
 	{ "--wait", NULL,
 	  "return when all are processed, and show of each: applied, ignored, what it waits for, "
-	  "or "
-	  "why it was refused (then exit status 65)" },
+	  "or why it was refused (then exit status 65)" },
 	{ "--timeout", "SECONDS", "timeout of --wait, then exit status 75 (default: 60)" },
 	{ "--time", "TIME",
 	  "of a table of counts: up to when orders and movements are in them; without it, column "

@@ -90,8 +90,7 @@ const struct flag gen_flags[] = {
 	  "FILE.campaigns, FILE.reports and FILE.campaigns.expected.tsv (default: 0)" },
 	{ "--balances", "N",
 	  "number of orders from a warehouse in the four weeks before --until, with counts, "
-	  "dealers' "
-	  "credit and surveys, written to FILE.balances, FILE.balances.reference.json and "
+	  "dealers' credit and surveys, written to FILE.balances, FILE.balances.reference.json and "
 	  "FILE.balances.expected.tsv (default: 0)" },
 	{ .name = NULL },
 };

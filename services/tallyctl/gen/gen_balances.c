@@ -108,8 +108,8 @@ static void sell(struct weeks *w, const struct sale *sale, bool is_first)
 	struct arena *scratch = &w->stream->scratch;
 	int64_t ago = w->today - sale->at_ms / MS_PER_DAY, amount = sale->quantity * sale->price;
 	struct str rest = arena_printf(scratch,
-	                               "\"customer_key\":\"w-%05u\",\"channel_id\":\"%s\",\"stock_"
-	                               "location_id\":\"" WAREHOUSE
+	                               "\"customer_key\":\"w-%05u\",\"channel_id\":\"%s\","
+	                               "\"stock_location_id\":\"" WAREHOUSE
 	                               "\",\"lines\":[{\"product_id\":\"%s\",\"quantity\":%" PRId64
 	                               ",\"unit_price\":%" PRId64 "}],",
 	                               sale->customer, sale->channel, gen_product(sale->product),
