@@ -168,7 +168,7 @@ class Measure:
 
 
 def build(revision: str) -> Path:
-    """The programs of a revision; made once, in build/against."""
+    """The programs of a revision, built as ours are; made once, in build/against."""
     tree = ROOT / "build" / "against" / revision
     programs = tree / "out" / "bin"
     if programs.exists():
@@ -179,7 +179,7 @@ def build(revision: str) -> Path:
                              check=True)
     subprocess.run(["tar", "-x", "-C", str(tree)], input=archive.stdout, check=True)
     for words in (["-S", str(tree), "-B", str(tree / "out"), "-G", "Ninja",
-                   "-DCMAKE_BUILD_TYPE=Release"],
+                   "-DCMAKE_BUILD_TYPE=RelWithDebInfo", "-DTALLY_LTO=ON"],
                   ["--build", str(tree / "out"), "--target", "programs"]):
         subprocess.run(["cmake", *words], check=True, stdout=subprocess.DEVNULL)
     return programs
