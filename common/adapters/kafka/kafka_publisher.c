@@ -191,7 +191,7 @@ static enum publish_result give_up(struct kafka_publisher *p, enum transactional
 static void fetch_outgoing(const struct outgoing *out)
 {
 	memory_fetch(out->key.ptr, out->key.len);
-	memory_fetch(out->headers, (out->header_count + 1) * sizeof(*out->headers));
+	memory_fetch(out->headers, out->header_count * sizeof(*out->headers));
 }
 
 static struct rc produce_all(struct kafka_publisher *p, const struct transaction *transaction)
