@@ -86,13 +86,13 @@ class Stream(Connection):
 
 
 class View(Connection):
-    """The company's: the latest figures, then the days behind them."""
+    """The company's. Which month it is a page hears from its stream; here the first ones ask."""
     asked = ""
     todo: list[str]
 
     def begin(self) -> None:
         if not self.asked:
-            self.todo = ["live"]
+            self.todo = list(self.seen.days) or ["live"]
             self.go_on()
 
     def go_on(self) -> None:

@@ -70,12 +70,16 @@ void web_answer_put(const struct http_head *head, const struct web_answer *answe
 
 static void put_back(struct web_desk *desk, struct web_errand *errand)
 {
+	bool first; /* the server is woken for it, and takes those behind it along */
+
 	errand->next = NULL;
 	pthread_mutex_lock(&desk->lock);
+	first = !desk->done;
 	*desk->done_last = errand;
 	desk->done_last = &errand->next;
 	pthread_mutex_unlock(&desk->lock);
-	web_desk_wake(desk);
+	if (first)
+		web_desk_wake(desk);
 }
 
 static void answer(struct web_desk *desk, struct web_errand *errand)

@@ -120,13 +120,6 @@ static struct evbuffer *output_of(struct connection *c)
 	return bufferevent_get_output(c->stream);
 }
 
-static void send_answer(struct connection *c, struct str answer)
-{
-	c->state = WRITING;
-	set_deadline(c, WEB_ANSWER_SECONDS);
-	bufferevent_write(c->stream, answer.ptr, answer.len);
-}
-
 static void make_stream(struct connection *c)
 {
 	int bytes = STREAM_SOCKET_BYTES;
@@ -150,7 +143,9 @@ static bool answer_at_once(struct connection *c, const struct http_head *head)
 		return false;
 	buf_clear(&server->answer);
 	web_answer_put(head, &out, c->last, &server->answer);
-	send_answer(c, buf_str(&server->answer));
+	c->state = WRITING;
+	set_deadline(c, WEB_ANSWER_SECONDS);
+	bufferevent_write(c->stream, server->answer.ptr, server->answer.len);
 	return true;
 }
 
@@ -337,8 +332,9 @@ static void on_connection(struct evconnlistener *listener, evutil_socket_t fd,
 
 /* ---- streams ---- */
 
-/* Nobody need ask the kernel whether there is room while all that was written before is with it. */
-static void tell(struct connection *c, struct str bytes)
+/* Nobody need ask the kernel whether there is room while all that was written before is with it.
+ * True: it has these bytes, too, and on_sent() is not called for them. */
+static bool tell(struct connection *c, struct str bytes)
 {
 	ssize_t sent = -1;
 
@@ -349,6 +345,7 @@ static void tell(struct connection *c, struct str bytes)
 		bytes = str_from(bytes, (size_t)sent);
 	if (bytes.len) /* a connection that failed is found out by this, too */
 		bufferevent_write(c->stream, bytes.ptr, bytes.len);
+	return bytes.len == 0;
 }
 
 static void tell_streams(struct web_server *server, struct str bytes)
@@ -394,9 +391,15 @@ static void take_answer(struct web_server *server, struct connection *c,
 		return;
 	c->errand = NULL;
 	c->last = errand->last;
-	send_answer(c, buf_str(&errand->answer));
-	if (goes_on)
+	c->state = WRITING;
+	if (goes_on) {
 		make_stream(c);
+		tell(c, buf_str(&errand->answer));
+	} else if (tell(c, buf_str(&errand->answer))) {
+		on_sent(c->stream, c);
+	} else {
+		set_deadline(c, WEB_ANSWER_SECONDS);
+	}
 }
 
 static void on_woken(evutil_socket_t fd, short what, void *arg)

@@ -3,7 +3,7 @@
 // only, never markup.
 import { titleOf } from "./answers.js";
 import * as f from "./format.js";
-import { Problem, ask, file, path, shows, templates, uses } from "./source.js";
+import { Problem, askLive, file, path, shows, templates, uses } from "./source.js";
 import { colon, language, word } from "./words.js";
 
 export const opened = new Set(); // what somebody has opened in this view, by data-key
@@ -34,7 +34,7 @@ export function outside(kind, id, words = id) {
 export const title = (text) => node("h1", {}, text);
 
 // The company's latest day and month, and what fires.
-export const now = () => ask("live");
+export const now = askLive;
 
 const EARLIEST_MS = 14 * 3600000; // the zone where days begin first
 const MONTHS = 13, QUARTERS = 5, YEARS = 3; // to choose from, up to now

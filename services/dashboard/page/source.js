@@ -84,6 +84,11 @@ async function answerTo(where, options) {
 
 export const ask = async (where, options = {}) => learn(await (await answerTo(where, options)).json());
 
+let streamed = null; // the latest answer of a stream that is open, and the token that opened it
+
+// What a stream has told holds until it tells something else.
+export const askLive = async () => (streamed?.sent === token.get() ? streamed.live : ask("live"));
+
 // All rows of a list as a file; kind: csv or xlsx.
 export const file = async (where, kind) =>
 	(await answerTo(`${where}${where.includes("?") ? "&" : "?"}format=${kind}`, {})).blob();
@@ -179,6 +184,7 @@ export async function follow(hear) {
 		try {
 			await read();
 		} finally {
+			streamed = null;
 			clearTimeout(watch);
 			clearTimeout(unseen);
 			document.removeEventListener("visibilitychange", leave);
@@ -202,14 +208,14 @@ export async function follow(hear) {
 				away = false;
 				text += value;
 				for (let end = text.indexOf("\n\n"); end >= 0; end = text.indexOf("\n\n")) {
-					take(text.slice(0, end));
+					take(text.slice(0, end), sent);
 					text = text.slice(end + 2);
 				}
 			}
 		}
 	}
 
-	function take(block) {
+	function take(block, sent) {
 		let kind = "message", data = "";
 		for (const line of block.split("\n")) {
 			if (line.startsWith("id: "))
@@ -219,7 +225,10 @@ export async function follow(hear) {
 			else if (line.startsWith("data: "))
 				data += line.slice(6);
 		}
-		if (data)
-			hear({ kind, data: learn(JSON.parse(data)), how: "live" });
+		if (!data)
+			return;
+		const told = learn(JSON.parse(data));
+		streamed = kind === "live" ? { live: told, sent } : null;
+		hear({ kind, data: told, how: "live" });
 	}
 }
