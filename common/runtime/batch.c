@@ -10,6 +10,7 @@
 #include "common/runtime/expiry.h"
 
 #define BATCH_ARENA (64 * 1024)
+#define FOLD_ARENA (16 * 1024)
 #define ENTITY_WEIGHT 4 /* values: figures write so many, about, and a document is as large */
 #define FETCH_AHEAD 2   /* entities */
 
@@ -33,6 +34,7 @@ struct batch *batch_new(const struct batch_setting *setting, int32_t partition, 
 	b->opened_ms = now_ms;
 	arena_init(&b->memory, BATCH_ARENA);
 	arena_init(&b->outputs, BATCH_ARENA);
+	arena_init(&b->fold_memory, FOLD_ARENA);
 	buf_init(&b->scratch, NULL);
 	b->last_entry = &b->entries;
 	return b;
@@ -48,6 +50,7 @@ static void count_bytes(struct batch *b)
 static void release_gathering(struct batch *b)
 {
 	b->blocks = NULL;
+	arena_release(&b->fold_memory);
 	buf_release(&b->scratch);
 	free(b->changed);
 	b->changed = NULL;
@@ -157,7 +160,7 @@ void effects_keep_changes(struct effects *e)
 
 struct arena *effects_arena(struct effects *e)
 {
-	return &e->batch->outputs;
+	return &e->batch->fold_memory;
 }
 
 void effects_emit(struct effects *e, const struct output *output, const struct emission *emission)

@@ -86,6 +86,7 @@ struct batch {
 	struct arena outputs;   /* what the transaction needs */
 	struct arena memory;    /* what the flush needs: writes */
 	size_t counted;         /* bytes of it in setting->held_bytes */
+	struct arena fold_memory; /* effects_arena(): cleared after each event */
 	struct buf scratch;
 	struct outgoing *outgoing;
 	unsigned outgoing_count, outgoing_room;

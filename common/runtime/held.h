@@ -16,9 +16,9 @@
 
 /* The envelope's part of it; texts are borrowed. */
 struct held held_of(const struct event *);
-/* Its data whole, as text that dies with the batch. */
+/* Its data whole, as text that dies with the fold. */
 struct str held_data(const struct record_type *, const void *data, struct effects *);
-/* The event that was kept with its data, as it came; dies with the batch. */
+/* The event that was kept with its data, as it came; dies with the fold. */
 struct event held_event(const struct held *, const struct record_type *, struct str topic,
                         struct effects *);
 

@@ -18,14 +18,6 @@ void chunk_init(struct chunk *c)
 	arena_init(&c->memory, CHUNK_ARENA);
 }
 
-void chunk_clear(struct chunk *c)
-{
-	arena_clear(&c->memory);
-	c->busy = false;
-	c->decoded = c->item_count = c->folded = 0;
-	c->name_count = c->cell_count = c->missing_count = 0;
-}
-
 void chunk_release(struct chunk *c)
 {
 	arena_release(&c->memory);
@@ -34,6 +26,17 @@ void chunk_release(struct chunk *c)
 	free(c->cells);
 	free(c->missing);
 	*c = (struct chunk){ 0 };
+}
+
+/* Nothing is kept for the next one: so the shards of a process take turns with the same memory,
+ * which the processor has at hand, however many they are. */
+void chunk_clear(struct chunk *c)
+{
+	struct taken taken = c->taken;
+
+	chunk_release(c);
+	chunk_init(c);
+	c->taken = taken;
 }
 
 static struct item *add_item(struct chunk *c, enum item_kind kind, const struct message *m)
@@ -180,18 +183,19 @@ static bool decode_control(struct chunk *c, const struct message *m, const struc
 	};
 	struct envelope envelope;
 	const struct input *own;
+	struct fault fault;
 	if (!control_decode(m, s->topic, s->partition, &c->memory, &envelope))
 		return false;
 	struct item *item = add_item(c, ITEM_IGNORED, m);
 	for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
 		if (!str_eq_c(envelope.event.type, known[i].type) ||
-		    !envelope_data(&envelope, known[i].data, &c->memory, &item->fault))
+		    !envelope_data(&envelope, known[i].data, &c->memory, &fault))
 			continue;
 		item->kind = known[i].kind;
 		item->event = envelope.event;
 	}
 	own = input_find(s->worker->controls, envelope.event.type);
-	if (own && envelope_data(&envelope, own->data, &c->memory, &item->fault)) {
+	if (own && envelope_data(&envelope, own->data, &c->memory, &fault)) {
 		item->kind = ITEM_EVENT;
 		item->input = own;
 		item->event = envelope.event;
@@ -220,11 +224,10 @@ static bool decode_control(struct chunk *c, const struct message *m, const struc
 
 /* ---- events and blocks ---------------------------------------------------- */
 
-static void bad(struct item *item, enum reason reason, const char *path)
+static void bad(struct chunk *c, struct item *item, const struct fault *fault)
 {
 	item->kind = ITEM_BAD;
-	item->fault = (struct fault){ .reason = reason };
-	memcpy(item->fault.path, path, strlen(path) + 1);
+	item->fault = memcpy(arena_alloc(&c->memory, sizeof(*fault)), fault, sizeof(*fault));
 }
 
 /* What a logic version does not know of an event is neither checked nor part of its digest. */
@@ -239,18 +242,20 @@ static void decode_event(struct chunk *c, const struct message *m, const struct 
 {
 	struct item *item = add_item(c, ITEM_EVENT, m);
 	struct envelope envelope;
-	if (!envelope_decode(m, s->topic, s->partition, &c->memory, &envelope, &item->fault)) {
-		item->kind = ITEM_BAD;
+	struct fault fault;
+	if (!envelope_decode(m, s->topic, s->partition, &c->memory, &envelope, &fault)) {
+		bad(c, item, &fault);
 		return;
 	}
 	item->input = input_find(s->worker->inputs, envelope.event.type);
 	if (!item->input) {
-		bad(item, REASON_UNKNOWN_TYPE, "/type");
-	} else if (!envelope_data(&envelope, data_known(item->input, reads), &c->memory,
-	                          &item->fault)) {
-		item->kind = ITEM_BAD;
-	} else if (!m->key.ptr || hash_partition(m->key, s->partitions) != s->partition) {
-		bad(item, m->key.ptr ? REASON_WRONG_PARTITION : REASON_WRONG_KEY, "");
+		bad(c, item, &(struct fault){ REASON_UNKNOWN_TYPE, "/type" });
+	} else if (!envelope_data(&envelope, data_known(item->input, reads), &c->memory, &fault)) {
+		bad(c, item, &fault);
+	} else if (!m->key.ptr) {
+		bad(c, item, &(struct fault){ REASON_WRONG_KEY, "" });
+	} else if (hash_partition(m->key, s->partitions) != s->partition) {
+		bad(c, item, &(struct fault){ REASON_WRONG_PARTITION, "" });
 	} else {
 		item->event = envelope.event;
 		name_entities(c, item, reads);
@@ -278,12 +283,11 @@ static void decode_block(struct chunk *c, const struct message *m, const struct 
 	const struct input *input =
 		named ? input_find(s->worker->entries, named->value) : s->worker->entries;
 	if (!input) {
-		bad(add_item(c, ITEM_BAD, m), REASON_UNKNOWN_TYPE, "");
+		bad(c, add_item(c, ITEM_BAD, m), &(struct fault){ REASON_UNKNOWN_TYPE, "" });
 		return;
 	}
 	if (!block_decode(m, &c->memory, &block, &fault)) {
-		struct item *item = add_item(c, ITEM_BAD, m);
-		item->fault = fault;
+		bad(c, add_item(c, ITEM_BAD, m), &fault);
 		return;
 	}
 	yyjson_val *entry;
@@ -300,10 +304,10 @@ static void decode_block(struct chunk *c, const struct message *m, const struct 
 			.raw = m->value,
 			.data = data,
 		};
-		if (record_decode(input->data, entry, STR(""), data, &c->memory, &item->fault))
+		if (record_decode(input->data, entry, STR(""), data, &c->memory, &fault))
 			name_entities(c, item, reads);
 		else
-			item->kind = ITEM_BAD;
+			bad(c, item, &fault);
 		must(!item->more);
 	}
 }
@@ -332,7 +336,7 @@ void chunk_decode(struct chunk *c, const struct intake_setting *s, struct cache 
 		const struct message *m = &c->taken.messages[c->decoded++];
 		must_set_position(s->topic.ptr, s->partition, m->offset);
 		if (is_skipped(s, m->offset)) {
-			bad(add_item(c, ITEM_BAD, m), REASON_POISON, "");
+			bad(c, add_item(c, ITEM_BAD, m), &(struct fault){ REASON_POISON, "" });
 			continue;
 		}
 		if (decode_control(c, m, s, &reads)) {

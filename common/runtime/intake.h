@@ -33,7 +33,7 @@ struct item {
 	struct yyjson_val *entry; /* in a block: the entry */
 	struct event event;
 	const struct input *input;
-	struct fault fault;
+	const struct fault *fault;
 	unsigned first_cell, cell_count; /* in chunk.cells */
 	bool more;                       /* its entities say which others it needs */
 };

@@ -219,6 +219,7 @@ static void fold_event(struct shard *s, struct batch *b, struct item *item, fold
 	finish_verdict(s, b, item, &view, verdict);
 	if (effects.keeps_changes && verdict.kind != VERDICT_APPLY)
 		mark_changed(s, b, item, &view);
+	arena_clear(&b->fold_memory);
 }
 
 /* An instant later than the record's broker timestamp, or one the entity does not expect, is not
@@ -327,7 +328,7 @@ static bool fold_item(struct shard *s, struct item *item, int64_t now_ms)
 		else
 			fold_event(s, b, item, item->input->fold);
 		break;
-	case ITEM_BAD: refuse_item(s, b, item, item->fault.reason, item->fault.path); break;
+	case ITEM_BAD: refuse_item(s, b, item, item->fault->reason, item->fault->path); break;
 	case ITEM_TIMER:
 		if (!s->has_archived || !shard_item_is_lost(s, item))
 			fold_timer(s, b, item, now_ms);

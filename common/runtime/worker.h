@@ -8,7 +8,7 @@
  * in place and says what goes out. A fold has no clock, no I/O, no randomness;
  * it checks first and changes then: a fold that returns SKIP or REJECT must have
  * changed nothing (but see effects_keep_changes()). Everything it is given is
- * borrowed and dies with the batch; what an entity is to keep goes through
+ * borrowed and dies with the fold; what an entity is to keep goes through
  * view_keep() and view_push().
  *
  * Source of the rules: docs/ARCHITECTURE.md. How one is written, step by step:
@@ -141,7 +141,7 @@ struct effects;
 /* For a fold that skips or refuses the event, but changed entities before because time had passed
  * for them: that stays. */
 void effects_keep_changes(struct effects *);
-/* Scratch memory that dies with the batch. */
+/* Scratch memory that dies when the event is folded: effects and view_keep() copy. */
 struct arena *effects_arena(struct effects *);
 void effects_emit(struct effects *, const struct output *, const struct emission *);
 /* An entry of an internal block; the partition is the key's. */

@@ -3,7 +3,7 @@
  * The entries of an order's ledger: what each of its events adds to the order's totals.
  *
  * They are worked out from the order's record and stand in the order of their times. Nothing
- * fails; they live as long as the batch, their texts as long as the order.
+ * fails; they live as long as the fold, their texts as long as the order.
  *
  * Source of the rules: docs/contract/corrections.md "The one rule", docs/contract/plans.md "Plans".
  */

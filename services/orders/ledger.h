@@ -13,7 +13,7 @@
  * overdue (debt.h), prices and contracts (breach.h), purchases and claims (customers.h).
  *
  * Source of the rules: docs/contract/corrections.md, docs/contract/plans.md "Plans",
- * docs/CONTRACT.md "Crediting" and "Duties". Nothing here fails; it all lives as long as the batch.
+ * docs/CONTRACT.md "Crediting" and "Duties". Nothing here fails; it all lives as long as the fold.
  */
 #ifndef TALLY_ORDERS_LEDGER_H
 #define TALLY_ORDERS_LEDGER_H
