@@ -4,7 +4,7 @@
 #include "common/runtime/share.h"
 
 #define SLOW_MS 1000         /* from here on a transaction is not to grow further */
-#define BUSY_RECORDS_A_MS 12 /* transactions wait for more above this rate */
+#define BUSY_RECORDS_A_MS 12 /* transactions wait for more above this rate of all processes */
 #define TELL_TRANSACTIONS 4  /* sums go with every fourth one or so */
 #define WORTH_RECORDS 50     /* so many are not put off under light load */
 #define SPREAD_MOST 4        /* times longer than txn_interval_max_ms */
@@ -29,6 +29,14 @@ void pacing_init(struct pacing *p, const struct process_options *options)
 	};
 }
 
+/* Of the worker, if the others have as many shards; more than SPREAD_MOST do not count. */
+static int64_t processes(const struct waiting *w)
+{
+	if (!w->shards || !w->partitions)
+		return 1;
+	return earlier((w->partitions + w->shards - 1) / w->shards, SPREAD_MOST);
+}
+
 /*
  * How many times dearer a record's part of a transaction is than with one process and SHARES_MOST
  * partitions: every process has transactions of its own, and each makes requests for all partitions
@@ -36,16 +44,11 @@ void pacing_init(struct pacing *p, const struct process_options *options)
  */
 static int64_t spread(const struct waiting *w)
 {
-	unsigned processes, times;
-
-	if (!w->shards || !w->partitions)
-		return 1;
-	processes = (w->partitions + w->shards - 1) / w->shards;
-	times = processes * (w->partitions > SHARES_MOST ? w->partitions / SHARES_MOST : 1);
-	return times < SPREAD_MOST ? times : SPREAD_MOST;
+	return earlier(processes(w) * later(w->partitions / SHARES_MOST, 1), SPREAD_MOST);
 }
 
-/* In a backlog nobody waits for one event; at a high rate a fraction of that wait is allowed. */
+/* In a backlog nobody waits for one event; at a high rate a fraction of that wait is allowed.
+ * Where only figures wait, all processes together then make as many transactions as one would. */
 static int64_t wait_ms(const struct pacing *p, const struct waiting *w)
 {
 	const struct process_options *o = p->options;
@@ -54,10 +57,10 @@ static int64_t wait_ms(const struct pacing *p, const struct waiting *w)
 		return 0;
 	if (w->backlog)
 		return o->txn_interval_max_ms * spread(w);
+	if (!w->outputs)
+		return 2 * o->txn_interval_light_ms * (p->busy ? processes(w) : 1);
 	if (p->busy)
 		return o->txn_interval_max_ms / 4;
-	if (!w->outputs)
-		return 2 * o->txn_interval_light_ms;
 	return w->records >= WORTH_RECORDS ? 0 : o->txn_interval_light_ms;
 }
 
@@ -73,7 +76,7 @@ void pacing_begun(struct pacing *p, const struct waiting *w, unsigned records, i
 	int64_t soonest_ms = now_ms - p->options->txn_interval_min_ms;
 
 	p->paced_ms = earlier(later(p->paced_ms + wait_ms(p, w), soonest_ms), now_ms);
-	p->busy = records >= (now_ms - p->begun_ms) * BUSY_RECORDS_A_MS;
+	p->busy = records * processes(w) >= (now_ms - p->begun_ms) * BUSY_RECORDS_A_MS;
 	p->spread = spread(w);
 	p->begun_ms = now_ms;
 	p->carried = records;

@@ -32,7 +32,8 @@ struct taken {
 	 * (also one at or above `until`) or the end (EOF) is known to lie behind a gap of control
 	 * markers; -1: not known (no record and no EOF seen yet). */
 	int64_t next_offset;
-	void *adapter; /* the adapter's own */
+	void *adapter;   /* the adapter's own */
+	int64_t untaken; /* offsets of the log behind these records, as far as that is known */
 };
 
 /* What read_at() found: the records that there are at its offsets. */

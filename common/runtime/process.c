@@ -19,6 +19,7 @@
 #define CHUNK_BYTES (256 * 1024)
 #define CHUNK_BYTES_INTERNAL (128 * 1024) /* a block's entries cost more than their bytes */
 #define TAKES_A_TURN 8
+#define BACKLOG_OFFSETS 4096 /* of a shard, not taken yet */
 #define REOPEN_RETRY_MS 500
 #define TROUBLE_BYTES 240
 #define REFERENCE_POLL_MS 50
@@ -563,6 +564,19 @@ static bool any_stuck(const struct process *p)
 	return false;
 }
 
+/* A process with few shards often has nothing to take in the middle of a backlog, as all of them
+ * wait for a load or a fetch. */
+static bool in_backlog(const struct process *p)
+{
+	for (unsigned i = 0; i < p->shard_count && !p->more; i++) {
+		const struct shard *s = p->shards[i];
+		if (s && s->state == SHARD_RUNNING && s->awaited_pin < 0 &&
+		    s->untaken >= BACKLOG_OFFSETS)
+			return true;
+	}
+	return p->more;
+}
+
 /* Of the input topic; 0: no shard knows yet. */
 static unsigned partition_count(const struct process *p)
 {
@@ -579,7 +593,7 @@ static struct waiting waiting(const struct process *p)
 		.partitions = partition_count(p),
 		.records = p->shard_setting.queued_records,
 		.outputs = has_outputs(p),
-		.backlog = p->more,
+		.backlog = in_backlog(p),
 		.at_once = p->shard_setting.draining || p->shard_setting.trying || any_stuck(p) ||
 		           p->held_bytes >= LIMIT_UNFLUSHED_BYTES,
 	};

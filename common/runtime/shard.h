@@ -135,6 +135,7 @@ struct shard {
 	uint64_t output_number;          /* of the last output folded */
 	int64_t log_end;
 	bool caught_up;
+	int64_t untaken; /* offsets of the log behind the last take, as far as that is known */
 
 	struct cache cache;
 	struct timers timers;

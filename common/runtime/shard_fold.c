@@ -370,8 +370,10 @@ static void finish_chunk(struct shard *s, int64_t now_ms, struct shard_update *u
 	}
 	if (next > s->log_end)
 		s->log_end = next;
-	if (c->taken.count || c->taken.at_end) /* an empty take says nothing */
+	if (c->taken.count || c->taken.at_end) { /* an empty take says nothing */
 		s->caught_up = c->taken.at_end;
+		s->untaken = c->taken.untaken;
+	}
 	close_step(s, now_ms);
 	chunk_clear(c);
 	u->asks |= ASK_GIVE_BACK;

@@ -73,6 +73,26 @@ static void a_spread_backlog_has_no_more_transactions(void **state)
 	assert_in_range(backlog_ms(1, 1000), usual_ms, 10 * usual_ms);
 }
 
+static int64_t wait_at(unsigned records_a_second, unsigned shards, bool outputs)
+{
+	const struct waiting w = {
+		.records = 100, .outputs = outputs, .shards = shards, .partitions = 8
+	};
+
+	begin(records_a_second, &w);
+	return wait_ms(&w);
+}
+
+/* A quarter of a high rate is a high rate, and who waits for outputs waits no longer for it. */
+static void more_processes_make_no_more_transactions_for_figures(void **state)
+{
+	(void)state;
+	assert_int_equal(wait_at(5000, 2, false), 4 * wait_at(20000, 8, false));
+	assert_int_equal(wait_at(5000, 2, true), wait_at(20000, 8, true));
+	assert_int_equal(wait_at(1250, 2, false), wait_at(5000, 8, false));
+	assert_int_equal(wait_at(1250, 2, true), wait_at(5000, 8, true));
+}
+
 static void few_shards_have_larger_parts(void **state)
 {
 	(void)state;
@@ -96,6 +116,7 @@ static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(single_events_go_soon),
 	cmocka_unit_test(what_others_wait_for_goes_at_once),
 	cmocka_unit_test(a_spread_backlog_has_no_more_transactions),
+	cmocka_unit_test(more_processes_make_no_more_transactions_for_figures),
 	cmocka_unit_test(few_shards_have_larger_parts),
 	cmocka_unit_test(small_is_what_all_partitions_write),
 };

@@ -357,6 +357,17 @@ static void handful_add(struct handful *handful, struct partition *p)
 	handful->count++;
 }
 
+/* By what the latest fetch said of the log's end: nobody is asked. */
+static int64_t untaken(const struct kafka_input *input, const struct partition *p)
+{
+	int64_t start, end;
+
+	if (rd_kafka_get_watermark_offsets(input->client.rk, input->options->topic, p->number,
+	                                   &start, &end))
+		return 0;
+	return end > p->next ? end - p->next : 0;
+}
+
 void kafka_input_take(struct kafka_input *input, int32_t number, int64_t until, unsigned max,
                       size_t max_bytes, struct taken *out)
 {
@@ -386,6 +397,7 @@ void kafka_input_take(struct kafka_input *input, int32_t number, int64_t until, 
 	if (handful) {
 		out->messages = handful->messages;
 		out->adapter = handful;
+		out->untaken = out->at_end ? 0 : untaken(input, p);
 	}
 }
 
