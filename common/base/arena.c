@@ -14,7 +14,7 @@
 #include "common/base/must.h"
 
 #define CHUNK_LEAST 256
-#define CHUNK_MOST 1048576
+#define CHUNK_MOST 131072 /* half of one is unused in each batch of each shard */
 #define FETCH_MOST 1024
 
 struct arena_chunk {

@@ -47,6 +47,7 @@
 #define LOST_SESSIONS 3               /* without Redis, then it leaves */
 #define HTTP_CONNECTIONS_MOST 64
 #define FETCH_LEAST_BYTES 16384
+#define FETCH_BLOCKS_BYTES 131072 /* of a partition: decompressed they are ten times as many */
 #define EXIT_AT_ONCE 75
 #define FAILED_MOST 3 /* transactions in a row: then something is in the way */
 
@@ -138,6 +139,8 @@ static void set_options(struct live *live)
 	 * than the records. Blocks of our workers become readable a transaction at a time. */
 	if (!live->worker->entries)
 		live->kafka_options.fetch_least_bytes = FETCH_LEAST_BYTES;
+	else
+		live->kafka_options.partition_fetch_bytes = FETCH_BLOCKS_BYTES;
 	connection_redis(live->config, live->worker, &live->redis_options);
 	live->redis_options.log_name = log_name;
 	live->redis_options.log_self = live;

@@ -22,7 +22,7 @@ from rig.workers import WORKERS, Fleet, Worker, begun, latest
 EVENTS, RATE = ladders.size(40000, 1000)
 PARTITIONS = 8
 SESSION_S = 10.0         # by default
-HEARTBEAT_S = 1.0        # after which a member learns of a change: any part of it may have passed
+HEARTBEAT_S = 0.5        # after which a member learns of a change: any part of it may have passed
 MOST_S = 2.0
 CALM_S = 3.0             # nothing changes hands for so long
 WAIT_S = 60.0

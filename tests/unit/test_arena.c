@@ -83,8 +83,8 @@ static void doubles_up_to_a_mebibyte(void **state)
 			largest = a.total - before;
 		before = a.total;
 	}
-	assert_in_range(largest, 1048576, 1048576 + 64);
-	assert_in_range(chunks, 9 + 8, 9 + 12); /* 4 KiB to 1 MiB, then 10 MB in mebibytes */
+	assert_in_range(largest, 131072, 131072 + 64);
+	assert_in_range(chunks, 6 + 76, 6 + 80); /* 4 to 128 KiB, then 10 MB in those */
 	arena_release(&a);
 }
 

@@ -42,7 +42,8 @@ struct kafka_options {
 	int64_t transaction_timeout_ms; /* 10000 */
 	int64_t fetch_wait_ms;          /* 100: a fetch waits for more records, at most so long */
 	int64_t fetch_least_bytes;      /* 1: a fetch does not wait once there are so many */
-	int64_t partition_queue_kbytes; /* 1024: fetched ahead, a partition */
+	int64_t partition_queue_kbytes; /* 512: fetched ahead, a partition */
+	int64_t partition_fetch_bytes;  /* 524288: beyond that, before they are decompressed */
 	int64_t statistics_ms;          /* 10000: between two looks at the clients; 0: none */
 };
 /* Fills in the numbers. */

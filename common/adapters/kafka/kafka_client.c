@@ -61,7 +61,8 @@ void kafka_options_default(struct kafka_options *options)
 	options->transaction_timeout_ms = 10000;
 	options->fetch_wait_ms = 100;
 	options->fetch_least_bytes = 1;
-	options->partition_queue_kbytes = 1024;
+	options->partition_queue_kbytes = 512;
+	options->partition_fetch_bytes = 524288;
 	options->statistics_ms = 10000;
 }
 

@@ -24,7 +24,7 @@
 #define HANDFULS_KEPT 4 /* containers of taken records that are kept for reuse */
 #define HANDFUL_FIRST_BYTES 4096
 #define RECORDS_AHEAD 6
-#define HEARTBEAT_MS_MOST 1000
+#define HEARTBEAT_MS_MOST 500
 #define POLL_INTERVAL_MS 60000 /* or the session's time, where that is longer */
 
 /* What stands behind a struct taken. */
@@ -78,8 +78,6 @@ struct rc kafka_input_configure(const struct kafka_options *options, rd_kafka_co
 		{ "fetch.queue.backoff.ms", "5" },
 		{ "queued.min.messages", "50000" },
 		{ "check.crcs", "false" },
-		/* Fetched ahead beyond the queue's limit: one response a partition, decompressed. */
-		{ "fetch.message.max.bytes", "524288" },
 		{ "fetch.max.bytes", "8388608" },
 	};
 
@@ -91,6 +89,7 @@ struct rc kafka_input_configure(const struct kafka_options *options, rd_kafka_co
 	TRY(kafka_conf_put_int(conf, "max.poll.interval.ms", poll_interval_ms(options)));
 	TRY(kafka_conf_put_int(conf, "fetch.wait.max.ms", options->fetch_wait_ms));
 	TRY(kafka_conf_put_int(conf, "fetch.min.bytes", options->fetch_least_bytes));
+	TRY(kafka_conf_put_int(conf, "fetch.message.max.bytes", options->partition_fetch_bytes));
 	TRY(kafka_conf_put_int(conf, "queued.max.messages.kbytes",
 	                       options->partition_queue_kbytes));
 	TRY(kafka_conf_put_int(conf, "statistics.interval.ms", options->statistics_ms));
