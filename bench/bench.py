@@ -30,6 +30,7 @@ HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
 import job  # noqa: E402
 import check  # noqa: E402
+import clustered  # noqa: E402
 import contacts  # noqa: E402
 import deadlines  # noqa: E402
 import features  # noqa: E402
@@ -316,6 +317,14 @@ class Bench:
                 self.options.turns)
         say(f"{name}: {self.figures[name]}")
 
+    def clustered(self, name: str) -> None:
+        """What a Redis Cluster costs more than one Redis."""
+        found = clustered.compare(self.new_place, self.redis, self.scratch, self.ladder,
+                                  self.options.turns)
+        if not found["exact"]:
+            self.inexact.append(name)
+        self.figures[name] = found
+
     def months(self, name: str) -> None:
         """How long it takes to close a month."""
         self.figures[name] = months.Months(self.empty_place, self.scratch, self.ladder).close(
@@ -338,6 +347,7 @@ RUNS: dict[str, Callable[[Bench, str], None]] = {
     "leads": lambda bench, name: bench.leads(name),
     "contacts": lambda bench, name: bench.contacts(name),
     "features": lambda bench, name: bench.features(name),
+    "cluster": lambda bench, name: bench.clustered(name),
     "months": lambda bench, name: bench.months(name),
     "recalculate": lambda bench, name: bench.recalculate(name),
 }
@@ -381,7 +391,7 @@ def table(figures: dict[str, dict], events: int) -> str:
     return "\n".join(lines + steady_lines(figures["steady"])
                      + large_lines(figures["large"]) + deadlines.lines(figures["leads"])
                      + contacts.lines(figures["contacts"]) + features.lines(figures["features"])
-                     + months.lines(figures["months"])
+                     + clustered.lines(figures["cluster"]) + months.lines(figures["months"])
                      + recalculated.lines(figures["recalculate"]))
 
 

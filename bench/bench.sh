@@ -4,7 +4,7 @@
 # folder and on free ports, runs the ladder job and prints one table. `make bench` calls it.
 #
 # usage: bench/bench.sh [--quick] [--out FILE.json] [--keep]
-#        [--only one|sweep|steady|large|leads|contacts|features|months|recalculate]...
+#        [--only one|sweep|steady|large|leads|contacts|features|cluster|months|recalculate]...
 # environment: N (events, 1000000), SECONDS_STEADY (of a window, 8), RATE (5000), LINGER_MS (50),
 # TALLY_CACHE
 set -eu

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a feature costs those who use it: the ladder's backlog with it and without, in turn.
+"""What a feature costs those who use it: the ladder's backlog with it and without, at once.
 
-What counts is the CPU time of the workers, as a part of that of the same turn's plain run. A run
+What counts is the CPU time of the workers, as a part of that of the plain run beside it. A run
 in which the feature has left nothing in Redis is no measurement.
 """
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import re
 import statistics
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Callable
 
@@ -17,7 +17,7 @@ import job
 import reference
 from rig import Place
 from rig.redis import Redis
-from rig.workers import Fleet, tallyctl
+from rig.workers import WORKERS, Fleet, tallyctl
 from work import Ladder
 
 SETTLE_S = 1800
@@ -97,37 +97,41 @@ FEATURES = (Feature("a plan with a monthly band", "totals:*", with_band),
             Feature("new and repeat customers", "buyer:*", with_customers))
 
 
+def cpu_s(run: job.Run, workers: tuple[str, ...]) -> float:
+    return sum(usage.cpu_s for usage in run.workers if usage.name.startswith(workers))
+
+
 class Features:
     def __init__(self, empty_place: Callable[[str], Place], folder: Path, ladder: Ladder) -> None:
         self.empty_place, self.folder, self.ladder = empty_place, folder, ladder
 
-    def backlog(self, name: str, feature: Feature) -> dict[str, float]:
-        """CPU seconds for a million events: of all workers, and of the two that work out pay."""
-        place = self.empty_place(name)
+    def backlog(self, place: Place, feature: Feature) -> Fleet:
+        """Its events wait in the topic; the fleet is not started."""
         records, events = self.folder / "reference.json", self.folder / "feature.tsv"
         records.write_text(json.dumps(feature.records(reference.records(self.ladder.people))))
         events.write_bytes(feature.events(self.ladder.events_file.read_bytes()))
         tallyctl(place, "topics", "create", "--partitions", "8", "--reference", str(records))
         job.produce(place, events)
-        fleet = Fleet(place, self.folder / "logs" / name)
-        try:
-            run = job.run(fleet, self.ladder.count, SETTLE_S)
-        finally:
-            fleet.stop()
+        return Fleet(place, self.folder / "logs" / place.topic_prefix)
+
+    def more(self, name: str, feature: Feature) -> dict[str, float]:
+        """By how much the CPU time is more: of all workers, and of the two that work out pay."""
+        place = self.empty_place(name)
+        beside = replace(place, topic_prefix=f"{name}-plain.", group_prefix=f"{name}-plain.",
+                         redis_prefix="plain:")
+        plain, used = job.run_together([self.backlog(beside, feature.beside or PLAIN),
+                                        self.backlog(place, feature)], self.ladder.count, SETTLE_S)
         with Redis(place.redis_url) as redis:
             if not redis.keys(place.redis_prefix + feature.leaves):
                 raise RuntimeError(f"{feature.words}: Redis has no {feature.leaves}")
-        return {"all": run.per_million(run.workers), "paying": run.per_million(
-            [usage for usage in run.workers if usage.name.startswith(PAYING)])}
+        return {whose: cpu_s(used, names) / cpu_s(plain, names) - 1
+                for whose, names in (("all", WORKERS), ("paying", PAYING))}
 
     def run(self, turns: int) -> dict[str, dict[str, float]]:
-        found = [{feature: self.backlog(f"feature{turn}-{at}", feature)
-                  for at, feature in enumerate((PLAIN, SIGNED, *FEATURES))}
-                 for turn in range(turns)]
-        return {feature.words: {
-            whose: statistics.median(runs[feature][whose] / runs[feature.beside or PLAIN][whose]
-                                     for runs in found) - 1
-            for whose in ("all", "paying")} for feature in FEATURES}
+        found = {feature.words: [self.more(f"feature{turn}-{at}", feature) for turn in range(turns)]
+                 for at, feature in enumerate(FEATURES)}
+        return {words: {whose: statistics.median(more[whose] for more in each) for whose in each[0]}
+                for words, each in found.items()}
 
 
 def lines(found: dict[str, dict[str, float]]) -> list[str]:

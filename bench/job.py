@@ -88,8 +88,25 @@ def run(fleet: Fleet, events: int, timeout_s: float,
     started = time.monotonic()
     fleet.start()
     fleet.settle(timeout_s)
-    result = Run(events, time.monotonic() - started, servers=servers.usages())
-    for worker in fleet.members:
-        result.workers.append(Usage(f"{worker.name}-{worker.number}", cpu_s(worker.pid),
-                                    peak_mb(worker.pid)))
-    return result
+    return Run(events, time.monotonic() - started, usages_of(fleet), servers.usages())
+
+
+def usages_of(fleet: Fleet) -> list[Usage]:
+    return [Usage(f"{worker.name}-{worker.number}", cpu_s(worker.pid), peak_mb(worker.pid))
+            for worker in fleet.members]
+
+
+def run_together(fleets: list[Fleet], events: int, timeout_s: float) -> list[Run]:
+    """Each on its own backlog, at the same time: whatever slows the machine slows all of them, so
+    their CPU times can be compared to a few percent. Rates mean nothing. The fleets are stopped."""
+    started, runs = time.monotonic(), []
+    try:
+        for fleet in fleets:
+            fleet.start()
+        for fleet in fleets:
+            fleet.settle(timeout_s)
+            runs.append(Run(events, time.monotonic() - started, usages_of(fleet)))
+    finally:
+        for fleet in fleets:
+            fleet.stop()
+    return runs
