@@ -37,6 +37,8 @@ static struct arena_chunk *chunk_add(struct arena *a, size_t size, bool newest)
 	struct arena_chunk *chunk = memory_resize(NULL, 1, sizeof(*chunk) + size);
 	struct arena_chunk **place = newest || !a->chunks ? &a->chunks : &a->chunks->older;
 
+	if (!a->chunks)
+		a->first = chunk;
 	chunk->size = size;
 	chunk->older = *place;
 	*place = chunk;
@@ -154,6 +156,8 @@ void arena_fetch(const struct arena *a)
 	size_t used = a->chunks ? (size_t)(a->next - (const char *)a->chunks) : 0;
 
 	memory_fetch(a->chunks, used < FETCH_MOST ? used : FETCH_MOST);
+	if (a->first != a->chunks)
+		memory_fetch(a->first, FETCH_MOST);
 }
 
 /* The usual case, one chunk of the first size and nothing else, moves two pointers. */
@@ -168,7 +172,7 @@ void arena_clear(struct arena *a)
 		else
 			free(chunk);
 	}
-	a->chunks = kept;
+	a->chunks = a->first = kept;
 	a->next = a->end = NULL;
 	a->total = 0;
 	if (kept) {

@@ -20,6 +20,7 @@ struct arena_chunk;
 
 struct arena {
 	struct arena_chunk *chunks; /* newest first */
+	struct arena_chunk *first;  /* the oldest of them */
 	char *next, *end;           /* free room in the newest chunk */
 	size_t first_size;          /* size of the first chunk, bytes */
 	size_t total;               /* bytes of all chunks, for memory budgets */
@@ -49,7 +50,7 @@ struct str arena_join(struct arena *, const struct str *parts, size_t count);
 /* printf into the arena. */
 struct str arena_printf(struct arena *, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
-/* Asks the processor for what was allocated last, up to 1 KB. */
+/* Asks the processor for what was allocated first and last, up to 1 KB of each. */
 void arena_fetch(const struct arena *);
 /* Forgets all allocations, keeps one chunk of first_size for reuse. */
 void arena_clear(struct arena *);

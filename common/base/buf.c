@@ -120,24 +120,57 @@ static bool needs_escape(char c)
 	return (unsigned char)c < 0x20 || c == '"' || c == '\\';
 }
 
-/*
- * How many bytes at the front need no escape. In a word, (x - 0x01..) & ~x has a
- * top bit where a byte of x is zero (bytes above a hit may be wrong, so the exact
- * byte is then found one by one).
- */
+/* (x - 0x01..) & ~x has a top bit where a byte of x is zero. Bytes above a hit may be wrong, so it
+ * does not say which one it is. */
+static bool word_needs_escape(uint64_t word)
+{
+	uint64_t quote = word ^ EACH_BYTE * '"', slash = word ^ EACH_BYTE * '\\';
+	uint64_t hits = ((word - EACH_BYTE * 0x20) & ~word) | ((quote - EACH_BYTE) & ~quote) |
+	                ((slash - EACH_BYTE) & ~slash);
+
+	return (hits & TOP_BITS) != 0;
+}
+
+/* Most texts are short ids, for which a call of memcpy() is dear: they are looked at as they are
+ * copied, in words of which the last overlaps the one before. False: some byte needs an escape. */
+static bool copy_plain(char *to, const char *from, size_t len)
+{
+	bool escapes = false;
+	uint32_t front, back;
+	uint64_t word;
+
+	if (len < sizeof(front)) {
+		for (size_t i = 0; i < len; i++) {
+			to[i] = from[i];
+			escapes |= needs_escape(from[i]);
+		}
+		return !escapes;
+	}
+	if (len < sizeof(word)) {
+		memcpy(&front, from, sizeof(front));
+		memcpy(&back, from + len - sizeof(back), sizeof(back));
+		memcpy(to, &front, sizeof(front));
+		memcpy(to + len - sizeof(back), &back, sizeof(back));
+		return !word_needs_escape((uint64_t)front << 32 | back);
+	}
+	for (size_t i = 0; i < len && !escapes; i += sizeof(word)) {
+		size_t at = i < len - sizeof(word) ? i : len - sizeof(word);
+
+		memcpy(&word, from + at, sizeof(word));
+		memcpy(to + at, &word, sizeof(word));
+		escapes = word_needs_escape(word);
+	}
+	return !escapes;
+}
+
+/* How many bytes at the front need no escape. */
 static size_t plain_bytes(const char *p, size_t len)
 {
 	size_t i = 0;
 
-	for (; i + 8 <= len; i += 8) {
-		uint64_t word, quote, slash, hits;
-
+	for (uint64_t word; i + sizeof(word) <= len; i += sizeof(word)) {
 		memcpy(&word, p + i, sizeof(word));
-		quote = word ^ EACH_BYTE * '"';
-		slash = word ^ EACH_BYTE * '\\';
-		hits = ((word - EACH_BYTE * 0x20) & ~word) | ((quote - EACH_BYTE) & ~quote) |
-		       ((slash - EACH_BYTE) & ~slash);
-		if (hits & TOP_BITS)
+		if (word_needs_escape(word))
 			break;
 	}
 	while (i < len && !needs_escape(p[i]))
@@ -168,6 +201,11 @@ void buf_put_json(struct buf *b, struct str s)
 	if (b->room - b->len < s.len + 2)
 		buf_grow(b, s.len + 2);
 	b->ptr[b->len++] = '"';
+	if (copy_plain(b->ptr + b->len, s.ptr, s.len)) {
+		b->len += s.len;
+		b->ptr[b->len++] = '"';
+		return;
+	}
 	while (s.len > 0) {
 		size_t plain = plain_bytes(s.ptr, s.len);
 

@@ -216,7 +216,8 @@ struct figures figures_ranked(const struct figures *change)
 
 /* ---- rows to add up ------------------------------------------------------ */
 
-/* Kinds differ in their first four letters; rows that differ only in seat or role are few. */
+/* Kinds differ in their first four letters; rows that differ only in seat, or in one role from
+ * another, are few. */
 uint64_t measure_hash(const void *row)
 {
 	const struct measure *m = row;
@@ -224,6 +225,7 @@ uint64_t measure_hash(const void *row)
 
 	must(m->kind.len >= sizeof(kind));
 	memcpy(&kind, m->kind.ptr, sizeof(kind));
+	kind += (uint32_t)m->role.len;
 	return hash64_with((uint64_t)kind << 32 | (uint32_t)m->day, m->id);
 }
 

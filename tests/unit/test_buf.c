@@ -111,7 +111,8 @@ static void writes_json_text(void **state)
 		for (size_t at = 0; at < 17; at++) {
 			memset(text, 'a', 17);
 			text[at] = (char)c;
-			check_json(&b, str_of(text, 17));
+			for (size_t len = at + 1; len <= 17; len++)
+				check_json(&b, str_of(text, len));
 		}
 	}
 	for (int i = 0; i < 20000; i++) {
