@@ -366,6 +366,7 @@ static void test_take_limits(void **state)
 	rig->port[0].start(rig->port[0].self, 0, 0);
 	t = take_some(0, NO_LIMIT, 2, 1 << 20, false);
 	assert_true(t.count > 0 && t.count <= 2);
+	assert_int_equal(t.untaken, 9 - t.count);
 	give_back(&t);
 	t = take_some(0, NO_LIMIT, 10, 1, false); /* at least one, whatever its size */
 	assert_int_equal(t.count, 1);

@@ -199,7 +199,7 @@ return [...document.querySelectorAll("main details[open]")].map((one) => one.dat
 """
 READINGS = """
 return performance.getEntriesByType("resource")
-	.filter((one) => one.name.endsWith("/v1/live")).length;
+	.filter((one) => one.name.endsWith(`/v1/${arguments[0] ?? "targets/company/all"}`)).length;
 """
 SPOKEN = """
 window.told = [document.getElementById("spoken").textContent];
@@ -1012,6 +1012,8 @@ def must_be_live(reader: Reader, company: Company, stage: Stage) -> None:
                                    f"the figure stays at {seen}"))
             must(sending.wait(180) == 0, "produce")
     stage.say(f"the month's money as it was seen without a reload: {', '.join(sorted(seen))}")
+    must(browser.run(READINGS, "live") < browser.run(READINGS),
+         "the page asks each time for what its stream has told")
     must(browser.run(STILL_READ), "who selects text or looks at the chart is disturbed")
     told = browser.run("return window.told")
     must(not any(one[:4] == two[:4] == "Live" for one, two in zip(told, told[1:])),

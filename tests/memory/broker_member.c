@@ -116,6 +116,7 @@ static void take_records(struct memory_member *m, struct partition_log *log, int
 			return;
 		}
 		take_one(m, out, &r->message, most);
+		out->untaken = end - out->next_offset;
 	}
 	if (h->position >= end && most == max) {
 		out->at_end = true;

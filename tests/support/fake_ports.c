@@ -216,5 +216,5 @@ struct happening *fake_answer(struct fake_ports *f, enum happening_kind kind, in
 void fake_feed(struct fake_ports *f, int32_t partition, struct message *messages, unsigned count,
                int64_t next_offset, bool at_end)
 {
-	f->feed[partition] = (struct taken){ messages, count, at_end, next_offset, NULL };
+	f->feed[partition] = (struct taken){ messages, count, at_end, next_offset, NULL, 0 };
 }

@@ -176,7 +176,7 @@ unsigned rig_take(struct rig *r, int32_t partition, const struct message *messag
 	}
 	if (next < 0 && count)
 		next = messages[count - 1].offset + 1;
-	s->chunk.taken = (struct taken){ copy, count, at_end, next, NULL };
+	s->chunk.taken = (struct taken){ copy, count, at_end, next, NULL, 0 };
 	r->taken++;
 	shard_taken(s, r->now_ms, &r->updates[partition]);
 	return rig_asks(r, partition);

@@ -39,7 +39,7 @@ static void decode(const struct worker *worker, struct message *messages, unsign
 	static const int64_t skipped[] = { 77 };
 	const struct intake_setting setting = { worker, STR("in"), 0, 2, skipped, 1 };
 	const struct reference reference = { NULL, -1, 1 };
-	chunk.taken = (struct taken){ messages, count, false, -1, NULL };
+	chunk.taken = (struct taken){ messages, count, false, -1, NULL, 0 };
 	chunk_decode(&chunk, &setting, &cache, &reference);
 }
 

@@ -289,6 +289,31 @@ static void a_busy_process_sleeps_until_the_next_transaction(void **state)
 	assert_sleeps();
 }
 
+/* Nothing is there to be taken just now, but the log has much more. */
+static void a_backlog_goes_on_between_fetches(void **state)
+{
+	struct message m = tiny_deposit(&memory, 1, tiny_account(0, 0, 2), 5);
+
+	(void)state;
+	process_free(p);
+	options.flush_interval_ms = options.flush_interval_max_ms = 10000;
+	p = process_new(&tiny_worker, &f.ports, &options);
+	open_producer();
+	run(0);
+	fold(0, 0, 0);
+	ended(published(), PUBLISH_COMMITTED);
+	fake_feed(&f, 0, &m, 1, 2, false);
+	f.feed[0].untaken = 100000;
+	turn();
+	f.now_ms += options.txn_interval_max_ms / 2;
+	turn();
+	assert_null(fake_next(&f));
+	assert_sleeps();
+	fake_feed(&f, 0, NULL, 0, 2, true); /* the rest was a transaction that is still open */
+	turn();
+	fake_expect(&f, "publish", -1);
+}
+
 /* Under light load the first goes at once, and what follows it goes together. */
 static void few_records_wait_for_more(void **state)
 {
@@ -793,6 +818,7 @@ static const struct CMUnitTest tests[] = {
 	T(two_shards_share_a_transaction),
 	T(an_abort_sends_the_same_again_after_a_while),
 	T(a_busy_process_sleeps_until_the_next_transaction),
+	T(a_backlog_goes_on_between_fetches),
 	T(few_records_wait_for_more),
 	T(a_wait_is_made_up_for),
 	T(an_unknown_outcome_claims_every_shard_again),
