@@ -78,14 +78,14 @@ struct batch {
 	struct standing after;
 	struct sums *sums; /* the shard's */
 	int64_t told;      /* set with the seal: the sums of all events below are out with it */
-	uint64_t output_number; /* tw-seq of its last output (or of the last before it) */
-	int64_t opened_ms;      /* monotonic */
-	unsigned records;       /* events and entries folded into it */
-	unsigned pairs;         /* its writes, in values */
-	unsigned weight;        /* what its changed entities will write, about */
-	struct arena outputs;   /* what the transaction needs */
-	struct arena memory;    /* what the flush needs: writes */
-	size_t counted;         /* bytes of it in setting->held_bytes */
+	uint64_t output_number;   /* tw-seq of its last output (or of the last before it) */
+	int64_t opened_ms;        /* monotonic */
+	unsigned records;         /* events and entries folded into it */
+	unsigned pairs;           /* its writes, in values */
+	unsigned weight;          /* what its changed entities will write, about */
+	struct arena outputs;     /* what the transaction needs */
+	struct arena memory;      /* what the flush needs: writes */
+	size_t counted;           /* bytes of it in setting->held_bytes */
 	struct arena fold_memory; /* effects_arena(): cleared after each event */
 	struct buf scratch;
 	struct outgoing *outgoing;

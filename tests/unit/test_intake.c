@@ -115,7 +115,7 @@ static void what_only_looks_like_control_is_ignored(void **state)
 	chunk_clear(&chunk);
 	decode(&tiny_worker, &without, 1);
 	assert_int_equal(chunk.items[0].kind, ITEM_BAD);
-	assert_int_equal(chunk.items[0].fault.reason, REASON_UNKNOWN_TYPE);
+	assert_int_equal(chunk.items[0].fault->reason, REASON_UNKNOWN_TYPE);
 }
 
 /* Header and source are not enough: an event of an ordinary type is folded or refused. */
@@ -132,7 +132,7 @@ static void an_ordinary_type_is_no_control_record(void **state)
 	assert_int_equal(chunk.items[0].kind, ITEM_EVENT);
 	assert_int_equal(((const struct deposit *)chunk.items[0].event.data)->amount, 5);
 	assert_int_equal(chunk.items[1].kind, ITEM_BAD);
-	assert_int_equal(chunk.items[1].fault.reason, REASON_UNKNOWN_TYPE);
+	assert_int_equal(chunk.items[1].fault->reason, REASON_UNKNOWN_TYPE);
 }
 
 /* A stray header hides no event, and makes none of its types ours. */
@@ -160,7 +160,7 @@ static void the_header_alone_changes_nothing(void **state)
 	assert_int_equal(((const struct deposit *)chunk.items[0].event.data)->amount, 1);
 	for (unsigned i = 1; i < COUNT_OF(m); i++) {
 		assert_int_equal(chunk.items[i].kind, ITEM_BAD);
-		assert_int_equal(chunk.items[i].fault.reason, reasons[i]);
+		assert_int_equal(chunk.items[i].fault->reason, reasons[i]);
 	}
 	block.headers = &header;
 	block.header_count = 1;
@@ -200,7 +200,7 @@ static void poison_is_not_read(void **state)
 		               tiny_deposit(&memory, 78, who(0), 1) };
 	decode(&tiny_worker, m, 2);
 	assert_int_equal(chunk.items[0].kind, ITEM_BAD);
-	assert_int_equal(chunk.items[0].fault.reason, REASON_POISON);
+	assert_int_equal(chunk.items[0].fault->reason, REASON_POISON);
 	assert_int_equal(chunk.items[1].kind, ITEM_EVENT);
 }
 
@@ -213,7 +213,7 @@ static void entries_keep_their_own_text(void **state)
 	decode(&tiny_block_worker, &m, 1);
 	assert_int_equal(chunk.item_count, 3);
 	assert_int_equal(chunk.items[1].kind, ITEM_BAD);
-	assert_string_equal(chunk.items[1].fault.path, "/account");
+	assert_string_equal(chunk.items[1].fault->path, "/account");
 	assert_int_equal(chunk.items[2].event.at.entry, 2);
 	assert_str(chunk_item_value(&chunk, &chunk.items[1]), "{\"account\":\"\",\"amount\":2}");
 	struct message event = tiny_deposit(&memory, 6, who(0), 1);
