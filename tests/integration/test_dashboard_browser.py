@@ -1085,8 +1085,8 @@ def must_show_refusals(browser: Browser, company: Company, stage: Stage, picture
         if not asks:
             browser.click("Sign out of this browser", "//footer")
             browser.until(lambda: not browser.run("return localStorage.token"), "still there")
+    browser.open("about:blank")  # the view's own requests may be refused after the stream's
     browser.complaints()
-    browser.open("about:blank")
     browser.open(f"{reader.base}#token={TOKEN}")  # as make up prints it
     browser.sees("Company")
     must(TOKEN not in browser.address(), "the token stands in the address")

@@ -80,7 +80,7 @@ static int64_t wait_at(unsigned records_a_second, unsigned shards, bool outputs)
 	};
 
 	begin(records_a_second, &w);
-	return wait_ms(&w);
+	return pacing_next_ms(&pacing, &w) - pacing.paced_ms;
 }
 
 /* A quarter of a high rate is a high rate, and who waits for outputs waits no longer for it. */

@@ -311,6 +311,8 @@ static void a_backlog_goes_on_between_fetches(void **state)
 	assert_sleeps();
 	fake_feed(&f, 0, NULL, 0, 2, true); /* the rest was a transaction that is still open */
 	turn();
+	assert_true(process_next_turn_ms(p) <= f.now_ms);
+	turn();
 	fake_expect(&f, "publish", -1);
 }
 
