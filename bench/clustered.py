@@ -24,11 +24,11 @@ MASTERS = 3
 SETTLE_S = 1800
 
 
-def more(places: list[Place], servers: list[list[RedisServer]], logs: Path,
+def more(places: list[Place], redis_pids: list[list[int]], logs: Path,
          ladder: Ladder) -> dict[str, float]:
     """By how much the second place's CPU time is more than the first one's."""
     def servers_cpu_s() -> list[float]:
-        return [sum(cpu_s(server.pid) for server in some) for some in servers]
+        return [sum(map(cpu_s, pids)) for pids in redis_pids]
 
     for place in places:
         job.produce(place, ladder.events_file)
@@ -52,7 +52,8 @@ def compare(new_place: Callable[[str], Place], single: RedisServer, scratch: Pat
                     redis.command("FLUSHALL")
             spread = replace(new_place(f"cluster{turn}"), redis_url=cluster.nodes[0].url,
                              redis_mode="cluster")
-            found.append(more([new_place(f"single{turn}"), spread], [[single], cluster.nodes],
+            found.append(more([new_place(f"single{turn}"), spread],
+                              [[single.pid], [node.pid for node in cluster.nodes]],
                               scratch / "logs", ladder))
         exact = check.check(ladder.expected(), spread).ok
     finally:
