@@ -65,7 +65,7 @@ static void keeps_its_first_chunk(void **state)
 	arena_release(&a);
 }
 
-static void doubles_up_to_a_mebibyte(void **state)
+static void doubles_up_to_a_limit(void **state)
 {
 	struct arena a;
 	size_t chunks = 0, before = 0, largest = 0;
@@ -169,7 +169,7 @@ static void sanitizer_sees_misuse(void **state)
 static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(keeps_blocks_apart),
 	cmocka_unit_test(keeps_its_first_chunk),
-	cmocka_unit_test(doubles_up_to_a_mebibyte),
+	cmocka_unit_test(doubles_up_to_a_limit),
 	cmocka_unit_test(copies_text),
 	cmocka_unit_test(resizes),
 	cmocka_unit_test(sanitizer_sees_misuse),

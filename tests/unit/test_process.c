@@ -105,6 +105,16 @@ static void run(int32_t partition)
 	go_on(partition, assign(partition));
 }
 
+/* A new process with the options as they are now, and shard 0; no flush comes between its calls. */
+static void run_without_flushes(void)
+{
+	process_free(p);
+	options.flush_interval_ms = options.flush_interval_max_ms = 10000;
+	p = process_new(&tiny_worker, &f.ports, &options);
+	open_producer();
+	run(0);
+}
+
 /* One deposit at the offset, taken and loaded. */
 static void fold(int32_t partition, int64_t offset, int64_t due_ms)
 {
@@ -265,12 +275,8 @@ static void a_busy_process_sleeps_until_the_next_transaction(void **state)
 {
 	enum { CHUNK = 500, CHUNKS = 9 };
 	(void)state;
-	process_free(p);
 	options.txn_interval_min_ms = 300;
-	options.flush_interval_ms = options.flush_interval_max_ms = 10000;
-	p = process_new(&tiny_worker, &f.ports, &options);
-	open_producer();
-	run(0);
+	run_without_flushes();
 	fold(0, 0, 0);
 	ended(published(), PUBLISH_COMMITTED);
 	int64_t offset = 1;
@@ -295,11 +301,7 @@ static void a_backlog_goes_on_between_fetches(void **state)
 	struct message m = tiny_deposit(&memory, 1, tiny_account(0, 0, 2), 5);
 
 	(void)state;
-	process_free(p);
-	options.flush_interval_ms = options.flush_interval_max_ms = 10000;
-	p = process_new(&tiny_worker, &f.ports, &options);
-	open_producer();
-	run(0);
+	run_without_flushes();
 	fold(0, 0, 0);
 	ended(published(), PUBLISH_COMMITTED);
 	fake_feed(&f, 0, &m, 1, 2, false);
@@ -320,12 +322,8 @@ static void a_backlog_goes_on_between_fetches(void **state)
 static void few_records_wait_for_more(void **state)
 {
 	(void)state;
-	process_free(p);
 	options.txn_interval_light_ms = 100;
-	options.flush_interval_ms = options.flush_interval_max_ms = 10000;
-	p = process_new(&tiny_worker, &f.ports, &options);
-	open_producer();
-	run(0);
+	run_without_flushes();
 	int64_t begun_ms = f.now_ms;
 	fold(0, 0, 0);
 	ended(published(), PUBLISH_COMMITTED);
@@ -351,12 +349,8 @@ static void a_wait_is_made_up_for(void **state)
 	static const int64_t times_ms[][2] = { { 90, 90 },   { 180, 180 }, { 260, 280 },
 		                               { 370, 380 }, { 490, 490 }, { 580, 580 } };
 	(void)state;
-	process_free(p);
 	options.txn_interval_light_ms = 100;
-	options.flush_interval_ms = options.flush_interval_max_ms = 10000;
-	p = process_new(&tiny_worker, &f.ports, &options);
-	open_producer();
-	run(0);
+	run_without_flushes();
 	int64_t begun_ms = f.now_ms;
 	fold(0, 0, 0);
 	ended(published(), PUBLISH_COMMITTED);
