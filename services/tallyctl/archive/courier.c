@@ -8,8 +8,9 @@
 #include "services/tallyctl/progress.h"
 
 #define TRANSACTION_MS 10000
-#define TRANSACTIONS_A_SECOND 10
+#define TRANSACTIONS_A_SECOND 5
 #define AHEAD_MS 500      /* of the workers */
+#define MADE_UP_MS 200
 #define LOOK_AGAIN_MS 20  /* while they are behind */
 #define PATIENCE_MS 60000 /* with workers that get no further */
 
@@ -19,6 +20,7 @@ void courier_init(struct courier *c, struct session *session, const struct fleet
 	*c = (struct courier){
 		.session = session, .fleet = fleet, .rate = rate, .begun_ms = letter_now_ms()
 	};
+	c->next_ms = progress_now_ms();
 	c->ends = arena_zalloc(session->memory, (size_t)fleet->partitions * sizeof(*c->ends));
 	arena_init(&c->memory, 1 << 20);
 }
@@ -79,7 +81,8 @@ static struct rc await_workers(struct courier *c)
 	                           c->ends);
 }
 
-/* Time that was not used is not made up for. */
+/* Records fill up at about the same time for all shards, so some of the time between such bursts
+ * is made up for. */
 static struct rc send_waiting(struct courier *c)
 {
 	if (c->count == 0)
@@ -87,7 +90,9 @@ static struct rc send_waiting(struct courier *c)
 	if (progress_now_ms() - c->ends_ms >= AHEAD_MS)
 		TRY(await_workers(c));
 	sleep_ms(c->next_ms - progress_now_ms());
-	c->next_ms = progress_now_ms() + c->orders * MS_PER_SECOND / c->rate;
+	if (c->next_ms < progress_now_ms() - MADE_UP_MS)
+		c->next_ms = progress_now_ms() - MADE_UP_MS;
+	c->next_ms += c->orders * MS_PER_SECOND / c->rate;
 	TRY(session_begin(c->session, "archive", false, TRANSACTION_MS));
 	for (unsigned i = 0; i < c->count; i++)
 		TRY(letter_send(c->session->broadcast, &c->waiting[i]));

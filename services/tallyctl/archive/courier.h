@@ -14,7 +14,7 @@
 
 #include "services/tallyctl/letter.h"
 
-#define COURIER_RECORDS 16 /* in one transaction, at most */
+#define COURIER_RECORDS 32 /* in one transaction, at most */
 
 struct courier {
 	struct session *session;
