@@ -47,7 +47,8 @@ from work import Ladder  # noqa: E402
 
 TIMEOUT_S = 600
 ROUNDS = 5       # of the steady run's windows: without pages, with, without
-TURNS = 3        # of the sweep
+TURNS = 3        # of features and the cluster
+SWEEP_TURNS = 5  # its runs cannot share the machine, so they differ more
 LEAD_S = 10      # of the steady run: sent and checked, not measured
 ROUND = 100_000  # events
 WARM_UP = 200_000  # events, so often at most:
@@ -192,7 +193,7 @@ class Bench:
     def sweep(self, name: str) -> None:
         """The same work on other numbers of partitions and processes."""
         found = sweep.Sweep(self.empty_place, self.scratch, self.ladder, self.server_pids(),
-                            say).run(self.options.turns)
+                            say).run(1 if self.options.quick else SWEEP_TURNS)
         if not found["exact"]:
             self.inexact.append(name)
         self.figures[name] = found

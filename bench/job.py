@@ -28,6 +28,7 @@ class Usage:
     name: str
     cpu_s: float
     peak_mb: float
+    others_mb: float = 0  # of that: others' part of the libraries and program that it shares
 
 
 @dataclass
@@ -43,6 +44,23 @@ class Run:
 
     def per_million(self, usages: list[Usage]) -> float:
         return sum(usage.cpu_s for usage in usages) / self.events * MILLION
+
+    @property
+    def resident_mb(self) -> float:
+        """The peaks of all workers added up."""
+        return sum(usage.peak_mb for usage in self.workers)
+
+    @property
+    def memory_mb(self) -> float:
+        """The same with each shared page once, as the machine holds them."""
+        return self.resident_mb - sum(usage.others_mb for usage in self.workers)
+
+
+def others_mb(pid: int) -> float:
+    """Resident set size less proportional set size."""
+    lines = Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines()[1:]
+    kb = {line.split()[0]: int(line.split()[1]) for line in lines}
+    return (kb["Rss:"] - kb["Pss:"]) / 1024
 
 
 def count_events(path: Path) -> int:
@@ -92,8 +110,8 @@ def run(fleet: Fleet, events: int, timeout_s: float,
 
 
 def usages_of(fleet: Fleet) -> list[Usage]:
-    return [Usage(f"{worker.name}-{worker.number}", cpu_s(worker.pid), peak_mb(worker.pid))
-            for worker in fleet.members]
+    return [Usage(f"{worker.name}-{worker.number}", cpu_s(worker.pid), peak_mb(worker.pid),
+                  others_mb(worker.pid)) for worker in fleet.members]
 
 
 def run_together(fleets: list[Fleet], events: int, timeout_s: float) -> list[Run]:

@@ -159,14 +159,17 @@ def figures(runs: list[job.Run], first: list[job.Run]) -> dict:
             "program_cpu_s": middle(lambda run: run.per_million(run.workers)),
             "broker_cpu_s": middle(lambda run: server_cpu_s(run, "broker")),
             "redis_cpu_s": middle(lambda run: server_cpu_s(run, "Redis")),
-            "peak_mb": middle(lambda run: sum(usage.peak_mb for usage in run.workers))}
+            "memory_mb": middle(lambda run: run.memory_mb),
+            "peak_mb": middle(lambda run: run.resident_mb)}
 
 
 def lines(found: dict) -> list[str]:
-    head = ("events/s", "of the first", "program, CPU s", "broker", "Redis", "all MB")
+    head = ("events/s", "of the first", "program, CPU s", "broker", "Redis", "memory, MB",
+            "sum of RSS")
     rows = [f"{'the same work in turn':34}" + "".join(f"{words:>15}" for words in head)]
     for words, one in found["entrants"].items():
         cells = (f"{one['events_per_s']:,.0f}", f"{one['part']:.0%}", f"{one['program_cpu_s']:.1f}",
-                 f"{one['broker_cpu_s']:.1f}", f"{one['redis_cpu_s']:.1f}", f"{one['peak_mb']:.0f}")
+                 f"{one['broker_cpu_s']:.1f}", f"{one['redis_cpu_s']:.1f}",
+                 f"{one['memory_mb']:.0f}", f"{one['peak_mb']:.0f}")
         rows.append(f"  {words:32}" + "".join(f"{cell:>15}" for cell in cells))
     return rows
