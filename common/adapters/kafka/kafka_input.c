@@ -24,7 +24,7 @@
 #define HANDFULS_KEPT 4 /* containers of taken records that are kept for reuse */
 #define HANDFUL_FIRST_BYTES 4096
 #define RECORDS_AHEAD 6
-#define HEARTBEAT_MS_MOST 500
+#define HEARTBEAT_MS_MOST 150
 #define POLL_INTERVAL_MS 60000 /* or the session's time, where that is longer */
 
 /* What stands behind a struct taken. */
