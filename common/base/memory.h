@@ -49,6 +49,8 @@ static inline void memory_fetch(const void *from, size_t bytes)
 {
 	for (size_t at = 0; at < bytes; at += 64)
 		__builtin_prefetch((const char *)from + at);
+	if (bytes > 1 && from) /* it begins anywhere in a line */
+		__builtin_prefetch((const char *)from + bytes - 1);
 	__asm__ volatile("");
 }
 

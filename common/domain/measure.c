@@ -111,7 +111,7 @@ bool lead_figures_fit(const struct lead_figures *a, const struct lead_figures *b
 }
 
 /* Not asked again whether they fit: on the hot path that would be a tenth of the work. */
-void figures_add(struct figures *into, const struct figures *change)
+void figures_add(struct figures *restrict into, const struct figures *restrict change)
 {
 	int64_t *sums = places(into);
 	const int64_t *more = const_places(change);

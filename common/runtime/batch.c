@@ -14,6 +14,7 @@
 #define ENTITY_WEIGHT 4 /* values: figures write so many, about, and a document is as large */
 #define FETCH_AHEAD 2   /* entities */
 
+/* It grows on the heap: in an arena all its earlier sizes would stay, twice as much again. */
 struct batch_block {
 	struct buf entries;
 	unsigned count;
@@ -40,15 +41,33 @@ struct batch *batch_new(const struct batch_setting *setting, int32_t partition, 
 	return b;
 }
 
+static size_t write_bytes(const struct batch *b)
+{
+	return b->memory.total + b->write_room * sizeof(*b->writes);
+}
+
+size_t batch_bytes(const struct batch *b)
+{
+	return write_bytes(b) + b->outputs.total + b->block_bytes;
+}
+
+size_t batch_flush_bytes(const struct batch *b)
+{
+	return write_bytes(b) + b->document_bytes;
+}
+
 static void count_bytes(struct batch *b)
 {
-	size_t bytes = b->memory.total + b->outputs.total + b->write_room * sizeof(*b->writes);
+	size_t bytes = batch_bytes(b);
 	*b->setting->held_bytes += bytes - b->counted;
 	b->counted = bytes;
 }
 
 static void release_gathering(struct batch *b)
 {
+	for (unsigned t = 0; b->blocks && t < b->setting->target_count; t++)
+		for (int32_t p = 0; b->blocks[t] && p < b->setting->targets[t].partitions; p++)
+			buf_release(&b->blocks[t][p].entries);
 	b->blocks = NULL;
 	arena_release(&b->fold_memory);
 	buf_release(&b->scratch);
@@ -204,15 +223,16 @@ static void close_block(struct batch *b, unsigned t, int32_t partition, struct b
 {
 	if (block->count == 0)
 		return;
+	b->block_bytes -= block->entries.len;
 	buf_put_char(&block->entries, ']');
 	struct outgoing out = {
 		.topic = b->setting->targets[t].topic,
 		.partition = partition,
-		.value = buf_str(&block->entries),
+		.value = arena_str(&b->outputs, buf_str(&block->entries)),
 	};
 	struct header named = header("tw-entry", str_from_c(b->setting->targets[t].output->type));
 	add_outgoing(b, &out, "application/json", place_text(b, offset), &named, 1);
-	buf_init(&block->entries, &b->outputs);
+	buf_release(&block->entries);
 	block->count = 0;
 }
 
@@ -225,7 +245,7 @@ static struct batch_block *block_at(struct batch *b, unsigned t, int32_t partiti
 	if (!b->blocks[t]) {
 		b->blocks[t] = arena_zalloc(&b->outputs, partitions * sizeof(**b->blocks));
 		for (size_t i = 0; i < partitions; i++)
-			buf_init(&b->blocks[t][i].entries, &b->outputs);
+			buf_init(&b->blocks[t][i].entries, NULL);
 	}
 	return &b->blocks[t][partition];
 }
@@ -252,8 +272,10 @@ static void add_entry(struct batch *b, unsigned t, int32_t partition, const void
 	struct batch_block *block = block_at(b, t, partition);
 	if (block->entries.len > LIMIT_BLOCK_BYTES || block->count == LIMIT_BLOCK_ENTRIES)
 		close_block(b, t, partition, block, offset);
+	size_t before = block->entries.len;
 	buf_put_char(&block->entries, block->count++ ? ',' : '[');
 	record_encode(output->data, entry, &block->entries);
+	b->block_bytes += block->entries.len - before;
 }
 
 void effects_entry(struct effects *e, const struct output *output, struct str key,
@@ -432,6 +454,8 @@ void batch_changed(struct batch *b, struct cell *cell)
 		return;
 	cell->listed = true;
 	b->weight += ENTITY_WEIGHT;
+	if (cell->entity->form == ENTITY_DOCUMENT)
+		b->document_bytes += cell->counted;
 	b->changed =
 		memory_room(b->changed, b->changed_count, &b->changed_room, sizeof(struct cell *));
 	b->changed[b->changed_count++] = cell;
@@ -540,12 +564,10 @@ void batch_seal(struct batch *b)
 			close_block(b, t, p, &b->blocks[t][p], last);
 	}
 	for (unsigned i = 0; i < b->changed_count; i++) {
-		if (i + 4 * FETCH_AHEAD < b->changed_count)
-			memory_fetch(b->changed[i + 4 * FETCH_AHEAD], sizeof(struct cell));
 		if (i + 2 * FETCH_AHEAD < b->changed_count)
-			cell_fetch(b->changed[i + 2 * FETCH_AHEAD]);
+			memory_fetch(b->changed[i + 2 * FETCH_AHEAD], sizeof(struct cell));
 		if (i + FETCH_AHEAD < b->changed_count)
-			arena_fetch(&b->changed[i + FETCH_AHEAD]->memory);
+			cell_fetch_all(b->changed[i + FETCH_AHEAD]);
 		b->changed[i]->listed = false;
 		write_entity(b, b->changed[i]);
 	}

@@ -83,6 +83,7 @@ struct batch {
 	unsigned records;         /* events and entries folded into it */
 	unsigned pairs;           /* its writes, in values */
 	unsigned weight;          /* what its changed entities will write, about */
+	size_t document_bytes;    /* cells of changed ones: the cache keeps them until the flush */
 	struct arena outputs;     /* what the transaction needs */
 	struct arena memory;      /* what the flush needs: writes */
 	size_t counted;           /* bytes of it in setting->held_bytes */
@@ -95,6 +96,7 @@ struct batch {
 	struct cell **changed;
 	unsigned changed_count, changed_room;
 	struct batch_block **blocks; /* [target][partition], each made on first use */
+	size_t block_bytes;          /* of those that are not closed yet */
 	struct batch_entry *entries, **last_entry;
 	struct str source_place; /* tw-src of the record being folded, made on first use */
 	struct str metadata;     /* K's metadata after it, set when it is sealed for publishing */
@@ -108,6 +110,10 @@ void batch_free(struct batch *);
 void batch_free_list(struct batch *);
 /* The transaction is through: only the writes are needed still. */
 void batch_drop_outputs(struct batch *);
+/* Its memory, about. */
+size_t batch_bytes(const struct batch *);
+/* What stays in memory for its sake until it is flushed. */
+size_t batch_flush_bytes(const struct batch *);
 /* Nothing but a moved position? */
 bool batch_is_bare(const struct batch *);
 /* The entity changed; it will be encoded when the batch is sealed. */

@@ -26,6 +26,7 @@ void cache_init(struct cache *cache, size_t limit)
 {
 	*cache = (struct cache){ .limit = limit };
 	table_init(&cache->cells);
+	shelf_init(&cache->shelf);
 }
 
 static void cell_free(struct cell *cell)
@@ -156,8 +157,10 @@ void cache_clear(struct cache *cache)
 	}
 	cache->newest = cache->oldest = NULL;
 	cache->bytes = 0;
+	cache->vain = 0;
 	free_spares(cache);
 	forget_seen(cache);
+	shelf_release(&cache->shelf);
 	table_clear(&cache->cells);
 }
 
@@ -181,22 +184,27 @@ static void link_newest(struct cache *cache, struct cell *cell)
 	cache->newest = cell;
 }
 
-/* One block: the cell, the record, for figures the record as written, the id. */
+static size_t rounded(size_t bytes, size_t step)
+{
+	return (bytes + step - 1) / step * step;
+}
+
+/* One block, in the order in which it is needed: the cell, the id, the record, for figures the
+ * record as written. */
 static struct cell *cell_new(struct cache *cache, const struct cell_name *name)
 {
-	size_t size = (name->entity->type->size + 7) & ~(size_t)7;
+	size_t size = rounded(name->entity->type->size, 8);
 	bool figures = name->entity->form == ENTITY_FIGURES;
-	size_t head = sizeof(struct cell) + size + (figures ? size : 0);
-	size_t block = (head + name->id.len + BLOCK_STEP - 1) & ~(size_t)(BLOCK_STEP - 1);
+	size_t head = sizeof(struct cell) + rounded(name->id.len, 8);
+	size_t block = rounded(head + size + (figures ? size : 0), BLOCK_STEP);
 	struct cell *cell = take_cell(cache, name->entity, block);
-	char *behind = (char *)(cell + 1);
+	char *behind = (char *)cell + head;
 	cell->entity = name->entity;
 	cell->hash = name->hash;
 	cell->record = behind;
 	cell->written = figures ? behind + size : NULL;
 	cell->block = block;
-	cell->id = str_of((char *)cell + head, name->id.len);
-	memcpy((char *)cell + head, name->id.ptr, name->id.len);
+	cell->id = str_of(memcpy(cell + 1, name->id.ptr, name->id.len), name->id.len);
 	cell->changed_at = -1;
 	return cell;
 }
@@ -215,12 +223,35 @@ void cache_fetch_cell(const struct cache *cache, const struct cell_name *name)
 {
 	const struct cell *cell = table_guess(&cache->cells, name->hash);
 	if (cell)
-		memory_fetch(cell, sizeof(*cell));
+		memory_fetch(cell, sizeof(*cell) + name->id.len);
 }
 
 void cell_fetch(const struct cell *cell)
 {
+	memory_fetch(cell->record, cell->entity->type->size);
+	arena_fetch(&cell->memory);
+}
+
+void cell_fetch_all(const struct cell *cell)
+{
 	memory_fetch(cell + 1, cell->block - sizeof(*cell));
+	arena_fetch(&cell->memory);
+}
+
+/* Those with a due time need more than their fields. */
+static bool is_for_shelf(const struct entity *entity)
+{
+	return entity->form == ENTITY_FIGURES && !entity->due_ms;
+}
+
+static bool take_from_shelf(const struct cache *cache, const struct cell_name *name,
+                            struct cell *cell)
+{
+	if (!is_for_shelf(name->entity) || !shelf_get(&cache->shelf, name, cell->record))
+		return false;
+	memcpy(cell->written, cell->record, name->entity->type->size);
+	cell->exists = cell_is_held(cell);
+	return true;
 }
 
 struct cell *cache_get(struct cache *cache, const struct cell_name *name)
@@ -233,7 +264,7 @@ struct cell *cache_get(struct cache *cache, const struct cell_name *name)
 	cell = cell_new(cache, name);
 	table_add(&cache->cells, name->hash, cell);
 	link_newest(cache, cell);
-	cell->loaded = never_seen(cache, name->hash);
+	cell->loaded = never_seen(cache, name->hash) || take_from_shelf(cache, name, cell);
 	cell->counted = cell->block + cell->memory.total;
 	cache->bytes += cell->counted;
 	return cell;
@@ -246,10 +277,34 @@ void cache_count(struct cache *cache, struct cell *cell)
 	cell->counted = bytes;
 }
 
+size_t cache_bytes(const struct cache *cache)
+{
+	return cache->bytes + shelf_bytes(&cache->shelf);
+}
+
+static void evict(struct cache *cache, struct cell *cell)
+{
+	struct cell_name name = { cell->entity, cell->id, cell->hash };
+
+	if (cell->loaded && is_for_shelf(cell->entity))
+		shelf_put(&cache->shelf, &name, cell->written, cache->limit / 2);
+	unlink_cell(cache, cell);
+	cache->bytes -= cell->counted;
+	table_remove(&cache->cells, cell->hash, cell_same, &name);
+	put_spare(cache, cell);
+}
+
 void cache_evict(struct cache *cache, int64_t flushed)
 {
 	struct cell *cell = cache->oldest;
-	for (unsigned vain = 0; cell && cache->bytes > cache->limit && vain < EVICT_LOOKS;) {
+	unsigned vain = 0;
+
+	if (flushed != cache->flushed)
+		cache->vain = 0;
+	cache->flushed = flushed;
+	if (cache->vain > cache->cells.count) /* none gets clean before the next flush */
+		return;
+	while (cell && cache_bytes(cache) > cache->limit && vain < EVICT_LOOKS) {
 		struct cell *newer = cell->newer;
 		memory_fetch(newer, sizeof(*newer));
 		bool dirty = cell->changed_at > flushed || cell->listed;
@@ -259,14 +314,11 @@ void cache_evict(struct cache *cache, int64_t flushed)
 			unlink_cell(cache, cell);
 			link_newest(cache, cell);
 		} else {
-			unlink_cell(cache, cell);
-			cache->bytes -= cell->counted;
-			table_remove(&cache->cells, cell->hash, cell_same,
-			             &(struct cell_name){ cell->entity, cell->id, cell->hash });
-			put_spare(cache, cell);
+			evict(cache, cell);
 		}
 		cell = newer;
 	}
+	cache->vain += vain;
 }
 
 struct str cell_member(const struct cell *cell, struct arena *arena)

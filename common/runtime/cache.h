@@ -6,7 +6,7 @@
  * its latest change is not in Redis yet; clean cells that were not used for a while
  * leave when there are more than the limit (first in, first out, with a second
  * chance for used ones: a use costs one store, no relinking). Eviction runs only between chunks, so
- * pointers to cells are good for a chunk. Everything goes at once with
+ * pointers to cells are good for a chunk. Figures leave for the shelf. Everything goes at once with
  * cache_clear() when the shard's state in Redis is not ours any more.
  */
 #ifndef TALLY_RUNTIME_CACHE_H
@@ -14,7 +14,7 @@
 
 #include "common/base/table.h"
 #include "common/runtime/ports.h"
-#include "common/runtime/worker.h"
+#include "common/runtime/shelf.h"
 
 struct cell {
 	const struct entity *entity;
@@ -45,7 +45,11 @@ struct cell {
 struct cache {
 	struct table cells;
 	struct cell *newest, *oldest;
-	size_t bytes, limit;              /* of all cells */
+	size_t bytes; /* of all cells */
+	struct shelf shelf;
+	size_t limit;                     /* of both; the shelf has half of it at most */
+	int64_t flushed;                  /* R at the last eviction */
+	size_t vain;                      /* looks at dirty cells since R is there */
 	struct cell *spares[SPARE_SIZES]; /* evicted ones, by size, linked by `older` */
 	unsigned spare_count;
 	uint64_t *seen; /* hashes of all entities named since it was empty; NULL: not known */
@@ -57,12 +61,6 @@ void cache_release(struct cache *);
 void cache_clear(struct cache *);
 /* The shard has nothing in Redis: what was never named here need not be looked for there. */
 void cache_is_empty_in_store(struct cache *);
-/* The name of an entity, to be found. */
-struct cell_name {
-	const struct entity *entity;
-	struct str id;
-	uint64_t hash;
-};
 struct cell_name cell_name(const struct entity *, struct str id);
 /* Finds the cell or makes an unloaded one. */
 struct cell *cache_get(struct cache *, const struct cell_name *);
@@ -70,10 +68,14 @@ struct cell *cache_get(struct cache *, const struct cell_name *);
  * a little later, for the cell. */
 void cache_fetch_place(const struct cache *, const struct cell_name *);
 void cache_fetch_cell(const struct cache *, const struct cell_name *);
-/* The same for what lies behind a cell. It reads the cell, so that is asked for before. */
+/* The same for what a fold sees of a cell, and for all that a seal does. They read the cell, so
+ * that is asked for before. */
 void cell_fetch(const struct cell *);
+void cell_fetch_all(const struct cell *);
 /* The cell's memory may have grown. */
 void cache_count(struct cache *, struct cell *);
+/* What counts towards the limit. */
+size_t cache_bytes(const struct cache *);
 /* Drops clean cells above the limit: those whose last change is at or below `flushed` (R). */
 void cache_evict(struct cache *, int64_t flushed);
 

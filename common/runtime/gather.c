@@ -3,9 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/base/limits.h"
 #include "common/base/memory.h"
-#include "common/runtime/share.h"
 
 #define SMALL_PAIRS 8192 /* of all partitions together: Redis takes them in 5 ms */
 #define FETCH_AHEAD 8    /* writes */
@@ -110,12 +108,6 @@ void gathering_add(struct gathering *g, struct batch *b)
 			table_fetch_slot(&g->latest, b->writes[i + FETCH_AHEAD].identity);
 		add_write(g, b, &b->writes[i]);
 	}
-}
-
-bool gathering_is_full(const struct gathering *g, unsigned shards)
-{
-	return g->pairs >= share_of(LIMIT_FLUSH_PAIRS, shards) ||
-	       g->bytes >= share_of(LIMIT_GATHER_BYTES, shards);
 }
 
 bool gathering_is_small(const struct gathering *g, int32_t partitions)

@@ -37,8 +37,6 @@ void gathering_release(struct gathering *);
 void gathering_clear(struct gathering *);
 /* Takes the batch over. */
 void gathering_add(struct gathering *, struct batch *);
-/* No more should be added: one call to Redis has its limits, which the process's shards share. */
-bool gathering_is_full(const struct gathering *, unsigned shards);
 /* Little is lost by flushing it at once: under light load what people see is fresh, under heavy
  * load many changes of one figure become one write. Redis has the load of all partitions, whoever
  * owns them. */

@@ -7,7 +7,9 @@
 #define BUSY_RECORDS_A_MS 12 /* transactions wait for more above this rate of all processes */
 #define TELL_TRANSACTIONS 4  /* sums go with every fourth one or so */
 #define WORTH_RECORDS 50     /* so many are not put off under light load */
-#define SPREAD_MOST 4        /* times longer than txn_interval_max_ms */
+#define LULL_MS 200          /* without a record, then a rush is over */
+#define RUSH_MS 2000  /* after a busy transaction: records that come later are no part of it */
+#define SPREAD_MOST 4 /* times longer than txn_interval_max_ms */
 
 static int64_t earlier(int64_t a, int64_t b)
 {
@@ -25,6 +27,7 @@ void pacing_init(struct pacing *p, const struct process_options *options)
 		.options = options,
 		.most = options->queue_records,
 		.tell_interval_ms = options->tell_interval_ms,
+		.busy_ms = INT64_MIN / 2,
 		.spread = 1,
 	};
 }
@@ -69,6 +72,11 @@ int64_t pacing_next_ms(const struct pacing *p, const struct waiting *w)
 	return later(p->paced_ms + wait_ms(p, w), p->begun_ms + p->options->txn_interval_min_ms);
 }
 
+bool pacing_rush_is_over(const struct pacing *p, int64_t taken_ms, int64_t now_ms)
+{
+	return now_ms - taken_ms >= LULL_MS && taken_ms - p->busy_ms < RUSH_MS;
+}
+
 /* One that had to wait does not put off all that follow it: records that come as often as
  * transactions go would otherwise wait for ever after. */
 void pacing_begun(struct pacing *p, const struct waiting *w, unsigned records, int64_t now_ms)
@@ -77,6 +85,8 @@ void pacing_begun(struct pacing *p, const struct waiting *w, unsigned records, i
 
 	p->paced_ms = earlier(later(p->paced_ms + wait_ms(p, w), soonest_ms), now_ms);
 	p->busy = records * processes(w) >= (now_ms - p->begun_ms) * BUSY_RECORDS_A_MS;
+	if (p->busy)
+		p->busy_ms = now_ms;
 	p->spread = spread(w);
 	p->begun_ms = now_ms;
 	p->carried = records;

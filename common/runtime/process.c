@@ -60,7 +60,8 @@ struct process {
 	struct publisher publisher;
 	struct reference_store *reference;
 	bool reading_reference;
-	bool more; /* the last turn took records: there may be more to take */
+	bool more;        /* the last turn took records: there may be more to take */
+	int64_t taken_ms; /* when one did last */
 	struct pacing pacing;
 	int64_t reference_ms;
 	unsigned reference_failures; /* in a row; the last one's words: */
@@ -86,7 +87,6 @@ void process_options_default(struct process_options *o)
 		.batch_records = LIMIT_BATCH_RECORDS,
 		.batch_bytes = LIMIT_BATCH_BYTES,
 		.queue_records = LIMIT_QUEUE_RECORDS,
-		.cache_bytes = LIMIT_CACHE_BYTES,
 		.timers = LIMIT_TIMERS,
 		.timers_at_once = LIMIT_TIMERS_AT_ONCE,
 		.topic_prefix = STR(""),
@@ -577,25 +577,44 @@ static bool in_backlog(const struct process *p)
 	return p->more;
 }
 
-/* Of the input topic; 0: no shard knows yet. */
-static unsigned partition_count(const struct process *p)
+/* Together, since blocks and fetches fill them unevenly. */
+static bool batches_are_full(const struct process *p)
 {
+	size_t bytes = 0, most = shard_setting_memory(&p->shard_setting, LIMIT_BATCH_BYTES);
+
 	for (unsigned i = 0; i < p->shard_count; i++)
-		if (p->shards[i] && p->shards[i]->partitions > 0)
-			return (unsigned)p->shards[i]->partitions;
-	return 0;
+		if (p->shards[i])
+			bytes += shard_waiting_bytes(p->shards[i]);
+	return bytes >= most;
+}
+
+static bool memory_is_short(const struct process *p)
+{
+	return p->held_bytes >= shard_setting_memory(&p->shard_setting, LIMIT_UNFLUSHED_BYTES);
+}
+
+/* For all shards at once, so that one transaction has all sums. */
+static bool telling_is_due(const struct process *p)
+{
+	size_t bytes = 0;
+
+	for (unsigned i = 0; i < p->shard_count; i++)
+		if (p->shards[i])
+			bytes += shard_untold_bytes(p->shards[i]);
+	return p->shard_setting.lull || memory_is_short(p) ||
+	       bytes >= shard_setting_memory(&p->shard_setting, LIMIT_UNFLUSHED_BYTES) / 3;
 }
 
 static struct waiting waiting(const struct process *p)
 {
 	return (struct waiting){
 		.shards = p->shard_setting.owned,
-		.partitions = partition_count(p),
+		.partitions = p->shard_setting.partitions,
 		.records = p->shard_setting.queued_records,
 		.outputs = has_outputs(p),
 		.backlog = in_backlog(p),
 		.at_once = p->shard_setting.draining || p->shard_setting.trying || any_stuck(p) ||
-		           p->held_bytes >= LIMIT_UNFLUSHED_BYTES,
+		           p->shard_setting.lull || batches_are_full(p) || memory_is_short(p),
 	};
 }
 
@@ -663,7 +682,7 @@ static bool take_for(struct process *p, struct shard *s, int64_t now_ms)
  * flushed behind K only: the first of the shards that have such goes on until it is there. */
 static bool may_take(const struct process *p, unsigned n)
 {
-	if (p->held_bytes < LIMIT_UNFLUSHED_BYTES)
+	if (!memory_is_short(p))
 		return true;
 	for (unsigned i = 0; i < n; i++)
 		if (p->shards[i] && shard_is_untold(p->shards[i]))
@@ -675,6 +694,8 @@ static bool may_take(const struct process *p, unsigned n)
 static bool take(struct process *p, int64_t now_ms)
 {
 	unsigned taken = 0;
+	if (batches_are_full(p))
+		return false;
 	for (unsigned i = 0; i < p->shard_count && taken < TAKES_A_TURN; i++) {
 		unsigned n = (p->next_take + i) % p->shard_count;
 		if (p->shard_setting.queued_records >= p->pacing.most)
@@ -709,9 +730,14 @@ bool process_turn(struct process *p)
 		if (p->shards[i]->state == SHARD_REFUSED)
 			look_at_targets(p, now_ms);
 	}
+	p->shard_setting.lull =
+		pacing_rush_is_over(&p->pacing, p->taken_ms, now_ms) && !in_backlog(p);
+	p->shard_setting.telling = telling_is_due(p);
 	publish(p, now_ms);
 	flush(p, now_ms);
 	p->more = !p->shard_setting.draining && take(p, now_ms);
+	if (p->more)
+		p->taken_ms = now_ms;
 	return p->more || taken == HAPPENINGS_A_TURN;
 }
 
@@ -807,7 +833,7 @@ const struct process_stats *process_stats(const struct process *p)
 		if (!p->shards[i])
 			continue;
 		stats->cache_entities += p->shards[i]->cache.cells.count;
-		stats->memory_bytes += p->shards[i]->cache.bytes;
+		stats->memory_bytes += cache_bytes(&p->shards[i]->cache);
 		stats->dirty_writes += p->shards[i]->settled_pairs + p->shards[i]->gathering.pairs;
 	}
 	return stats;

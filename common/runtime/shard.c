@@ -64,6 +64,7 @@ static void drop(struct shard *s, struct shard_update *u)
 	s->left_out_ms = 0;
 	shard_stop_trial(s);
 	sums_clear(&s->sums);
+	s->untold_bytes = 0;
 	gathering_clear(&s->gathering);
 	batch_free_list(s->settled);
 	s->settled = NULL;

@@ -44,6 +44,7 @@
 #include "common/runtime/gather.h"
 #include "common/runtime/intake.h"
 #include "common/runtime/process.h"
+#include "common/runtime/share.h"
 #include "common/runtime/timers.h"
 
 #define TIMER_RETRY_MS 1000 /* before a timer is appended again */
@@ -101,14 +102,23 @@ struct shard_setting {
 	uint32_t logic;           /* the newest version that can be folded now ... */
 	const char *logic_words;  /* ... and what to do for a newer one */
 	unsigned owned;           /* shards */
+	unsigned partitions;      /* of the input topic; 0: no shard knows yet */
 	unsigned queued_records;  /* folded, not yet committed */
 	int64_t tell_interval_ms; /* as it is now; 0: sums go with every batch */
+	bool lull;                /* after a rush: nothing more comes that waiting would add up */
+	bool telling;             /* sums go with the next transaction */
 	bool draining;
 	const struct shard *trying; /* whose turn it is to try; NULL: nobody's */
 	/* Of a replay, if given: told of each event before it is folded. */
 	void (*on_event)(void *to, const struct message *, const void *data);
 	void *on_event_to;
 };
+
+/* What the process may have of a limit of memory. */
+static inline size_t shard_setting_memory(const struct shard_setting *setting, size_t limit)
+{
+	return part_of(limit, setting->owned, setting->partitions);
+}
 
 struct shard {
 	struct shard_setting *setting;
@@ -161,6 +171,7 @@ struct shard {
 	                        * folded now; 0: none */
 
 	struct sums sums;           /* not told yet */
+	size_t untold_bytes;        /* of the batches that were sealed since */
 	int64_t covered;            /* what is settled below may be flushed: it is told */
 	struct batch *carried;      /* in a transaction, or to go into one again */
 	struct batch *ready;        /* sealed, waiting */
@@ -205,6 +216,10 @@ void shard_taken(struct shard *, int64_t now_ms, struct shard_update *);
 struct batch *shard_next_batch(struct shard *, bool eager, int64_t now_ms);
 /* Do its batches have outputs? Sums that are not told yet are none. */
 bool shard_has_outputs(const struct shard *);
+/* Memory of its batches that the next transactions will take. */
+size_t shard_waiting_bytes(const struct shard *);
+/* Memory that cannot be freed by a flush before its sums are told. */
+size_t shard_untold_bytes(const struct shard *);
 /* The transaction that carried the shard's batch ended. Frees the batch if nobody needs it. */
 void shard_published(struct shard *, struct batch *, enum publish_result, int64_t now_ms,
                      struct shard_update *);

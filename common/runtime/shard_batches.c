@@ -7,7 +7,6 @@
 #include "common/base/limits.h"
 #include "common/runtime/mutant.h"
 #include "common/runtime/shard.h"
-#include "common/runtime/share.h"
 
 #define BARE_BATCH_MS 200 /* how long a batch that only moves the position may wait */
 
@@ -30,9 +29,8 @@ int64_t shard_tell_ms(const struct shard *s)
 	int64_t every = s->setting->tell_interval_ms;
 	if (s->sums.count == 0)
 		return INT64_MAX;
-	if (s->setting->draining || s->trial.danger.until ||
-	    s->sums.count >= share_of(LIMIT_SUM_ROWS, s->setting->owned) ||
-	    *s->setting->batches->held_bytes >= LIMIT_UNFLUSHED_BYTES / 4)
+	if (s->setting->draining || s->setting->telling || s->trial.danger.until ||
+	    s->sums.count >= share_of(LIMIT_SUM_ROWS, s->setting->owned))
 		return 0;
 	return every == 0 ? s->sums.told_ms : (s->sums.told_ms / every + 1) * every;
 }
@@ -51,6 +49,7 @@ static void seal(struct shard *s, struct batch *b, int64_t now_ms)
 	b->told = s->sums.told;
 	k.untold = b->after.position - b->told;
 	batch_seal(b);
+	s->untold_bytes = s->sums.count ? s->untold_bytes + batch_flush_bytes(b) : 0;
 	s->output_number = b->output_number; /* sealing numbers the blocks */
 	k.output_number = b->output_number;
 	k.logic = b->after.logic;
@@ -83,6 +82,22 @@ bool shard_has_outputs(const struct shard *s)
 	       batch_has_outputs(s->open);
 }
 
+size_t shard_untold_bytes(const struct shard *s)
+{
+	return s->sums.count ? s->untold_bytes + (s->open ? batch_flush_bytes(s->open) : 0) : 0;
+}
+
+static size_t waiting_bytes(const struct batch *b)
+{
+	return b ? batch_bytes(b) + b->document_bytes : 0;
+}
+
+/* One that is left out must not hold up the others. */
+size_t shard_waiting_bytes(const struct shard *s)
+{
+	return s->left_out_ms ? 0 : waiting_bytes(s->open) + waiting_bytes(s->ready);
+}
+
 struct batch *shard_next_batch(struct shard *s, bool eager, int64_t now_ms)
 {
 	if (s->state != SHARD_RUNNING && s->state != SHARD_PAUSED)
@@ -108,10 +123,19 @@ struct batch *shard_next_batch(struct shard *s, bool eager, int64_t now_ms)
 	return b;
 }
 
+/* One call to Redis has its limits, which the shards of a process share. */
+static bool flush_is_full(const struct shard *s)
+{
+	unsigned shards = s->setting->owned;
+	size_t bytes = shard_setting_memory(s->setting, LIMIT_GATHER_BYTES);
+
+	return s->gathering.pairs >= share_of(LIMIT_FLUSH_PAIRS, shards) ||
+	       s->gathering.bytes >= share_of(bytes, shards);
+}
+
 static void gather_settled(struct shard *s)
 {
-	while (s->settled && s->settled->after.position <= s->covered &&
-	       !gathering_is_full(&s->gathering, s->setting->owned)) {
+	while (s->settled && s->settled->after.position <= s->covered && !flush_is_full(s)) {
 		struct batch *b = s->settled;
 		s->settled = b->next;
 		if (!s->settled)
@@ -184,8 +208,9 @@ static struct flush_call *build_flush(struct shard *s)
 int64_t shard_flush_interval(const struct shard *s)
 {
 	const struct process_options *o = s->setting->options;
-	return gathering_is_small(&s->gathering, s->partitions) ? o->flush_interval_ms
-	                                                        : o->flush_interval_max_ms;
+	bool soon = s->setting->lull || gathering_is_small(&s->gathering, s->partitions);
+
+	return soon ? o->flush_interval_ms : o->flush_interval_max_ms;
 }
 
 static bool flush_is_due(const struct shard *s, int64_t now_ms)
@@ -194,7 +219,7 @@ static bool flush_is_due(const struct shard *s, int64_t now_ms)
 		return !s->carried && !s->release_sent;
 	if (!s->gathering.batches)
 		return s->flush_due;
-	return s->setting->draining || gathering_is_full(&s->gathering, s->setting->owned) ||
+	return s->setting->draining || flush_is_full(s) ||
 	       now_ms - s->flushed_ms >= shard_flush_interval(s);
 }
 

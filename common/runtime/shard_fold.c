@@ -13,7 +13,6 @@
 #include "common/base/must.h"
 #include "common/runtime/mutant.h"
 #include "common/runtime/shard.h"
-#include "common/runtime/share.h"
 #include "events.h"
 
 #define SETTLED_FLUSHES_MOST 4 /* of values not yet flushed: no more is taken */
@@ -81,16 +80,24 @@ void *view_push(struct view *v, unsigned n, struct list *list, size_t item_size)
 
 /* ---- the open batch ------------------------------------------------------------- */
 
+/* Twice its share, as the process bounds all of them together; but half at most, so that one shard
+ * whose batches cannot go does not hold up the others. */
+static size_t batch_bytes_most(const struct shard_setting *setting)
+{
+	size_t all = shard_setting_memory(setting, LIMIT_BATCH_BYTES);
+
+	return setting->owned > 4 ? 2 * share_of(all, setting->owned) : all / 2;
+}
+
 static bool batch_is_full(const struct shard *s, const struct batch *b)
 {
 	const struct process_options *o = s->setting->options;
 	unsigned shards = s->setting->owned;
-	size_t bytes = b->memory.total + b->outputs.total;
 
-	return b->records >= o->batch_records || bytes >= o->batch_bytes ||
+	return b->records >= o->batch_records || batch_bytes(b) >= o->batch_bytes ||
 	       b->records >= share_of(LIMIT_BATCH_RECORDS, shards) ||
 	       b->pairs + b->weight >= share_of(LIMIT_BATCH_PAIRS, shards) ||
-	       bytes >= share_of(LIMIT_BATCH_BYTES, shards);
+	       batch_bytes(b) >= batch_bytes_most(s->setting);
 }
 
 /* Brings the batch up to where the fold stands; below K it is settled at once. */
@@ -299,10 +306,8 @@ static void fetch_ahead(const struct chunk *c, unsigned next)
 	if (near >= c->item_count)
 		return;
 	item = &c->items[near];
-	for (unsigned i = 0; i < item->cell_count; i++) {
+	for (unsigned i = 0; i < item->cell_count; i++)
 		cell_fetch(c->cells[item->first_cell + i]);
-		arena_fetch(&c->cells[item->first_cell + i]->memory);
-	}
 	if (item->kind != ITEM_EVENT)
 		return;
 	memory_fetch(item->event.data, item->input->data->size);
@@ -357,6 +362,15 @@ bool shard_asks_archive(const struct shard *s, const struct cell *cell)
 	return entity_can_be_archived(cell->entity, s->standing.logic) && !MUTANT(archive_unasked);
 }
 
+static size_t cache_limit(const struct shard_setting *setting)
+{
+	size_t all = setting->options->cache_bytes;
+
+	if (all == 0)
+		all = shard_setting_memory(setting, LIMIT_CACHE_BYTES);
+	return setting->owned ? all / setting->owned : all;
+}
+
 static void finish_chunk(struct shard *s, int64_t now_ms, struct shard_update *u)
 {
 	struct chunk *c = &s->chunk;
@@ -377,8 +391,7 @@ static void finish_chunk(struct shard *s, int64_t now_ms, struct shard_update *u
 	close_step(s, now_ms);
 	chunk_clear(c);
 	u->asks |= ASK_GIVE_BACK;
-	unsigned owned = s->setting->owned ? s->setting->owned : 1;
-	s->cache.limit = s->setting->options->cache_bytes / owned;
+	s->cache.limit = cache_limit(s->setting);
 	cache_evict(&s->cache, MUTANT(evict_unflushed) ? INT64_MAX : s->input_cursor);
 }
 

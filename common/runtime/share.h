@@ -6,6 +6,9 @@
  * and flush has its price. So a process with few shards gives each of them more, and an event costs
  * the same on any number of processes. From SHARES_MOST on a part would get too small to be worth
  * its price: it stays as it is, and what all batches hold together is the limit.
+ *
+ * Limits of memory are those of a process that has all partitions. One with fewer takes its part,
+ * so that further processes need little more memory for the same partitions.
  */
 #ifndef TALLY_RUNTIME_SHARE_H
 #define TALLY_RUNTIME_SHARE_H
@@ -13,12 +16,23 @@
 #include <stddef.h>
 
 #define SHARES_MOST 8
+#define PARTS_MOST 4 /* with less, transactions would be too small */
 
 static inline size_t share_of(size_t limit, unsigned shards)
 {
 	if (shards > SHARES_MOST)
 		shards = SHARES_MOST;
 	return shards ? limit / shards : limit;
+}
+
+/* A process's part of a limit of memory; partitions 0: not known yet. */
+static inline size_t part_of(size_t limit, unsigned shards, unsigned partitions)
+{
+	size_t part = share_of(limit, partitions) * shards, least = limit / PARTS_MOST;
+
+	if (part < least)
+		return least;
+	return part < limit ? part : limit;
 }
 
 #endif

@@ -135,12 +135,90 @@ static void figures_are_read_back(void **state)
 	cache_release(&cache);
 }
 
+#define TALLIES 300
+
+static struct cell *get_tally(struct cache *cache, unsigned n)
+{
+	char id[16];
+	snprintf(id, sizeof(id), "a-%u", n);
+	return cell_of(cache, &tally_entity, str_from_c(id));
+}
+
+/* Changes some at random, flushed at once. Returns how many had to be loaded again. */
+static unsigned change_tallies(struct cache *cache, struct tally redis[TALLIES], size_t limit)
+{
+	static const int64_t values[] = { 0, 0, 1, -1, INT64_MIN, INT64_MAX };
+	bool known[TALLIES] = { false };
+	unsigned again = 0;
+
+	cache->limit = limit;
+	for (int64_t at = 1; at < 20000; at++) {
+		unsigned n = (unsigned)rng_below(TALLIES);
+		struct cell *cell = get_tally(cache, n);
+
+		if (cell->loaded) {
+			assert_memory_equal(cell->record, &redis[n], sizeof(*redis));
+			assert_memory_equal(cell->written, &redis[n], sizeof(*redis));
+		}
+		again += known[n] && !cell->loaded;
+		known[n] = true;
+		if (!cell->loaded && rng_below(20) == 0) { /* it leaves before its load has come */
+			known[n] = false;
+		} else {
+			redis[n] = (struct tally){ values[rng_below(COUNT_OF(values))],
+				                   rng_below(3) ? at : 0 };
+			*(struct tally *)cell->record = *(struct tally *)cell->written = redis[n];
+			cell->loaded = true;
+		}
+		cache_evict(cache, at);
+		assert_true(cache_bytes(cache) <= limit);
+	}
+	return again;
+}
+
+static void evicted_figures_are_what_redis_has(void **state)
+{
+	(void)state;
+	struct tally redis[TALLIES] = { { 0 } };
+	struct cache cache;
+	cache_init(&cache, 0);
+	unsigned again = change_tallies(&cache, redis, 60000);
+	assert_true(cache.cells.count < TALLIES / 2);
+	assert_in_range(again, 1, 6000); /* by these cells alone about 10,000 */
+	cache_clear(&cache);
+	for (unsigned n = 0; n < TALLIES; n++)
+		assert_false(get_tally(&cache, n)->loaded);
+	for (size_t limit = 1; limit < 60000; limit *= 3) {
+		cache_clear(&cache);
+		change_tallies(&cache, redis, 1000 + limit);
+	}
+	cache_release(&cache);
+}
+
+static void dirty_cells_leave_after_their_flush(void **state)
+{
+	(void)state;
+	struct cache cache;
+	cache_init(&cache, 1);
+	for (unsigned i = 0; i < 3000; i++)
+		get(&cache, i)->changed_at = 5;
+	for (unsigned i = 0; i < 10; i++)
+		cache_evict(&cache, 4);
+	assert_int_equal(cache.cells.count, 3000);
+	assert_in_range(cache.vain, 3000, 5000); /* each was looked at about once */
+	cache_evict(&cache, 5);
+	assert_int_equal(cache.cells.count, 0);
+	cache_release(&cache);
+}
+
 static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(one_cell_an_entity_and_id),
 	cmocka_unit_test(dirty_and_listed_cells_stay),
 	cmocka_unit_test(used_ones_get_a_second_chance),
 	cmocka_unit_test(documents_are_read_back),
 	cmocka_unit_test(figures_are_read_back),
+	cmocka_unit_test(evicted_figures_are_what_redis_has),
+	cmocka_unit_test(dirty_cells_leave_after_their_flush),
 };
 
 TESTING_MAIN(tests)

@@ -102,6 +102,35 @@ static void few_shards_have_larger_parts(void **state)
 	assert_int_equal(share_of(800, 64), 100); /* less would not be worth its price */
 }
 
+static void processes_share_the_memory_of_one(void **state)
+{
+	(void)state;
+	assert_int_equal(part_of(800, 8, 8), 800);
+	assert_int_equal(part_of(800, 2, 2), 800);
+	assert_int_equal(part_of(800, 64, 64), 800);
+	assert_int_equal(part_of(800, 3, 8) + part_of(800, 3, 8) + part_of(800, 2, 8), 800);
+	assert_int_equal(part_of(800, 1, 2), 400);
+	assert_int_equal(part_of(800, 1, 8), 200);  /* less would not be worth its price */
+	assert_int_equal(part_of(800, 8, 32), 800); /* nor would less for a shard */
+	assert_int_equal(part_of(800, 1, 0), 800);
+}
+
+static void nothing_waits_for_more_after_a_rush(void **state)
+{
+	const struct waiting w = { .records = 1, .outputs = true, .shards = 8, .partitions = 8 };
+
+	(void)state;
+	begin(50000, &w);
+	assert_false(pacing_rush_is_over(&pacing, NOW_MS + 100, NOW_MS + 150));
+	assert_true(pacing_rush_is_over(&pacing, NOW_MS + 100, NOW_MS + 400));
+	/* The last few of it, and single records long after. */
+	pacing_begun(&pacing, &w, 1, NOW_MS + 200);
+	assert_true(pacing_rush_is_over(&pacing, NOW_MS + 100, NOW_MS + 400));
+	assert_false(pacing_rush_is_over(&pacing, NOW_MS + 5000, NOW_MS + 5400));
+	begin(5000, &w);
+	assert_false(pacing_rush_is_over(&pacing, NOW_MS + 100, NOW_MS + 400));
+}
+
 /* Redis bears all partitions' writes, whoever makes them. */
 static void small_is_what_all_partitions_write(void **state)
 {
@@ -118,6 +147,8 @@ static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(a_spread_backlog_has_no_more_transactions),
 	cmocka_unit_test(more_processes_make_no_more_transactions_for_figures),
 	cmocka_unit_test(few_shards_have_larger_parts),
+	cmocka_unit_test(processes_share_the_memory_of_one),
+	cmocka_unit_test(nothing_waits_for_more_after_a_rush),
 	cmocka_unit_test(small_is_what_all_partitions_write),
 };
 
