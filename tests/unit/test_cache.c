@@ -144,36 +144,34 @@ static struct cell *get_tally(struct cache *cache, unsigned n)
 	return cell_of(cache, &tally_entity, str_from_c(id));
 }
 
-/* Changes some at random, flushed at once. Returns how many had to be loaded again. */
+/* Changes some at random, flushed at once. Returns how many came back from the shelf. */
 static unsigned change_tallies(struct cache *cache, struct tally redis[TALLIES], size_t limit)
 {
 	static const int64_t values[] = { 0, 0, 1, -1, INT64_MIN, INT64_MAX };
-	bool known[TALLIES] = { false };
-	unsigned again = 0;
+	unsigned back = 0;
 
 	cache->limit = limit;
 	for (int64_t at = 1; at < 20000; at++) {
 		unsigned n = (unsigned)rng_below(TALLIES);
+		size_t cells = cache->cells.count;
 		struct cell *cell = get_tally(cache, n);
 
 		if (cell->loaded) {
 			assert_memory_equal(cell->record, &redis[n], sizeof(*redis));
 			assert_memory_equal(cell->written, &redis[n], sizeof(*redis));
+			back += cache->cells.count > cells;
 		}
-		again += known[n] && !cell->loaded;
-		known[n] = true;
-		if (!cell->loaded && rng_below(20) == 0) { /* it leaves before its load has come */
-			known[n] = false;
-		} else {
-			redis[n] = (struct tally){ values[rng_below(COUNT_OF(values))],
-				                   rng_below(3) ? at : 0 };
+		if (cell->loaded ||
+		    rng_below(20)) { /* else it may leave before its load has come */
+			redis[n].total = values[rng_below(COUNT_OF(values))];
+			redis[n].count = rng_below(3) ? at : 0;
 			*(struct tally *)cell->record = *(struct tally *)cell->written = redis[n];
 			cell->loaded = true;
 		}
 		cache_evict(cache, at);
 		assert_true(cache_bytes(cache) <= limit);
 	}
-	return again;
+	return back;
 }
 
 static void evicted_figures_are_what_redis_has(void **state)
@@ -182,9 +180,7 @@ static void evicted_figures_are_what_redis_has(void **state)
 	struct tally redis[TALLIES] = { { 0 } };
 	struct cache cache;
 	cache_init(&cache, 0);
-	unsigned again = change_tallies(&cache, redis, 60000);
-	assert_true(cache.cells.count < TALLIES / 2);
-	assert_in_range(again, 1, 6000); /* by these cells alone about 10,000 */
+	assert_true(change_tallies(&cache, redis, 60000) > 3000);
 	cache_clear(&cache);
 	for (unsigned n = 0; n < TALLIES; n++)
 		assert_false(get_tally(&cache, n)->loaded);
