@@ -59,7 +59,7 @@ struct kafka_input {
 	uint64_t joined;       /* the member as which the latest assignment came */
 	int64_t looked_ms;     /* when the membership was looked at last */
 	int64_t rebalanced_ms; /* of the latest event */
-	bool is_member;        /* as of then */
+	bool is_member;        /* as of looked_ms */
 	atomic_bool doubt;     /* the publisher met another member than it should */
 	struct handful *spare;
 	unsigned spare_count;
