@@ -45,7 +45,7 @@ readonly KAFKA_VERSION=4.1.0
 readonly RDKAFKA_MIN=2.14.2      # older ones lose or repeat transactional output in known cases
 readonly RDKAFKA_BAD='2.5.0 2.10.0'
 readonly RDKAFKA_TESTED=2.14.2   # Debian's sources move on: others are built with a warning
-readonly RDKAFKA_BUILD=oidc+3    # raised when the same sources are to be built anew
+readonly RDKAFKA_BUILD=oidc+4    # raised when the same sources are to be built anew
 readonly HIREDIS_MIN=1.2.0       # TLS, RESP3 and async timeouts
 readonly YYJSON_MIN=0.10.0
 readonly UPLOT_MIN=1.6.30
@@ -393,7 +393,7 @@ rdkafka_fit() { # VERSION
 # all have got other addresses are never found again.
 readonly RDKAFKA_FLAGS='-DHAVE_ATOMICS_32_ATOMIC=1 -DHAVE_ATOMICS_64_ATOMIC=1'
 
-# Each patch mends a fault that makes workers hang or stand still; which one stands in its file.
+# Each patch keeps workers from hanging or from needless requests; how, stands in its file.
 patch_rdkafka() { # PART SOURCES VERSION
 	local file
 	[ "$3" = $RDKAFKA_TESTED ] || say "$1" \

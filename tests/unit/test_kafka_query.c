@@ -60,7 +60,7 @@ static void must_answer(void)
 	struct arena arena;
 
 	arena_init(&arena, 4096);
-	while (!rc_ok(kafka_query_committed(client.rk, GROUP, "t", 0, &arena, &committed))) {
+	while (!rc_ok(kafka_query_committed(client.rk, GROUP, "t", 0, 1, &arena, &committed))) {
 		assert_true(system_now_ms() < until_ms);
 		usleep(AGAIN_MS * 1000);
 	}

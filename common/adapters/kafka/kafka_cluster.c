@@ -390,40 +390,37 @@ struct rc kafka_cluster_spans(struct kafka_cluster *cluster, const char *topic, 
 
 /* ---- committed offsets ------------------------------------------------- */
 
-/* A coordinator that just started, or a transaction that is pending, is worth waiting for. */
-static struct rc committed_of(struct kafka_cluster *cluster, const char *group, const char *topic,
-                              int32_t partition, struct arena *arena, struct committed *out)
+/* A coordinator that just started, or a transaction that is pending, is worth waiting for. Only
+ * what is missing is asked for again: a busy group may never be without a transaction. */
+struct rc kafka_cluster_committed(struct kafka_cluster *cluster, const char *group,
+                                  const char *topic, int32_t partitions, struct arena *arena,
+                                  struct committed *out)
 {
+	struct kafka_committed *found = arena_alloc(arena, (size_t)partitions * sizeof(*found));
 	int64_t until_ms = system_now_ms() + KAFKA_CLUSTER_TIMEOUT_MS;
-	struct kafka_committed found;
 
-	for (;;) {
-		struct rc rc = kafka_query_committed(cluster->client.rk, group, topic, partition,
-		                                     arena, &found);
+	for (int32_t p = 0; p < partitions;) {
+		struct rc rc = kafka_query_committed(cluster->client.rk, group, topic, p,
+		                                     partitions - p, arena, &found[p]);
 
-		if (rc_ok(rc) && !found.unstable)
+		for (; rc_ok(rc) && p < partitions && !found[p].unstable; p++) {
+			out[p] = (struct committed){ found[p].exists, found[p].offset,
+				                     found[p].metadata };
+			until_ms = system_now_ms() + KAFKA_CLUSTER_TIMEOUT_MS;
+		}
+		if (p == partitions)
 			break;
 		if (system_now_ms() >= until_ms && rc_ok(rc))
 			return rc_fail(RC_TRY_AGAIN,
 			               "group %s, %s partition %" PRId32
 			               ": a transaction is pending",
-			               group, topic, partition);
+			               group, topic, p);
 		if (rc.code != RC_UNAVAILABLE && !rc_ok(rc))
 			return rc;
 		if (system_now_ms() >= until_ms)
 			return rc_within(rc, "group %s", group);
 		usleep(PAUSE_US);
 	}
-	*out = (struct committed){ found.exists, found.offset, found.metadata };
-	return OK;
-}
-
-struct rc kafka_cluster_committed(struct kafka_cluster *cluster, const char *group,
-                                  const char *topic, int32_t partitions, struct arena *arena,
-                                  struct committed *out)
-{
-	for (int32_t p = 0; p < partitions; p++)
-		TRY(committed_of(cluster, group, topic, p, arena, &out[p]));
 	return OK;
 }
 

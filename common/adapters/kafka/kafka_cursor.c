@@ -72,27 +72,29 @@ static struct known_topic *topic_find(struct kafka_cursor *r, const char *name, 
 /* The least logic version of the group's shards; *again: a transaction is pending at one. */
 static struct rc read_logic(struct kafka_cursor *r, struct read_job *job, int64_t *out, bool *again)
 {
-	for (; job->partition < job->partitions; job->partition++) {
-		struct kafka_committed committed;
-		struct cursor_metadata metadata;
-		struct arena arena;
-		struct rc rc;
+	int32_t count = job->partitions - job->partition;
+	struct kafka_committed *committed;
+	struct arena arena;
+	struct rc rc;
 
-		arena_init(&arena, 1024);
-		rc = kafka_query_committed(r->client.rk, job->group, job->topic, job->partition,
-		                           &arena, &committed);
-		if (!committed.exists || !cursor_metadata_parse(committed.metadata, &metadata))
+	arena_init(&arena, 4096);
+	committed = arena_alloc(&arena, (size_t)count * sizeof(*committed));
+	rc = kafka_query_committed(r->client.rk, job->group, job->topic, job->partition, count,
+	                           &arena, committed);
+	for (int32_t i = 0; rc_ok(rc) && i < count && !committed[i].unstable; i++) {
+		struct cursor_metadata metadata;
+
+		if (!committed[i].exists ||
+		    !cursor_metadata_parse(committed[i].metadata, &metadata))
 			metadata.logic = 0;
-		arena_release(&arena);
-		TRY(rc);
-		*again = committed.unstable;
-		if (*again)
-			return OK;
 		if (metadata.logic < job->least_logic)
 			job->least_logic = metadata.logic;
+		job->partition++;
 	}
+	arena_release(&arena);
+	*again = job->partition < job->partitions;
 	*out = job->least_logic;
-	return OK;
+	return rc;
 }
 
 static struct rc describe(struct kafka_cursor *r, struct read_job *job, int64_t *out, bool *again)
@@ -236,7 +238,7 @@ static struct rc read_cursor(struct kafka_cursor *r, int32_t partition, struct a
 	int64_t low, high;
 
 	TRY(refresh_shape(r));
-	TRY(kafka_query_committed(r->client.rk, r->options->group, r->options->topic, partition,
+	TRY(kafka_query_committed(r->client.rk, r->options->group, r->options->topic, partition, 1,
 	                          arena, &committed));
 	*again = committed.unstable;
 	if (committed.unstable)

@@ -25,7 +25,8 @@
 #define HANDFUL_FIRST_BYTES 4096
 #define RECORDS_AHEAD 6
 #define HEARTBEAT_MS_MOST 150
-#define POLL_INTERVAL_MS 60000 /* or the session's time, where that is longer */
+#define FETCH_WAIT_IDLE_MS "500" /* a partition that is taken over may wait as long */
+#define POLL_INTERVAL_MS 60000   /* or the session's time, where that is longer */
 
 /* What stands behind a struct taken. */
 struct handful {
@@ -88,6 +89,8 @@ struct rc kafka_input_configure(const struct kafka_options *options, rd_kafka_co
 	TRY(kafka_conf_put_int(conf, "heartbeat.interval.ms", heartbeat_ms(options)));
 	TRY(kafka_conf_put_int(conf, "max.poll.interval.ms", poll_interval_ms(options)));
 	TRY(kafka_conf_put_int(conf, "fetch.wait.max.ms", options->fetch_wait_ms));
+	/* Of deploy/setup/librdkafka/idle.patch; a library without it only fetches more often. */
+	(void)rd_kafka_conf_set(conf, "fetch.wait.idle.ms", FETCH_WAIT_IDLE_MS, NULL, 0);
 	TRY(kafka_conf_put_int(conf, "fetch.min.bytes", options->fetch_least_bytes));
 	TRY(kafka_conf_put_int(conf, "fetch.message.max.bytes", options->partition_fetch_bytes));
 	TRY(kafka_conf_put_int(conf, "queued.max.messages.kbytes",

@@ -23,28 +23,9 @@ struct rc kafka_query_configure(const struct kafka_options *options, rd_kafka_co
 	return kafka_conf_put_properties(conf, options);
 }
 
-static struct rc read_committed(const rd_kafka_event_t *answer, const char *topic,
-                                int32_t partition, struct arena *arena, struct kafka_committed *out)
+static struct rc committed_from(const rd_kafka_topic_partition_t *found, struct arena *arena,
+                                struct kafka_committed *out)
 {
-	const rd_kafka_group_result_t **groups;
-	const rd_kafka_topic_partition_list_t *list;
-	const rd_kafka_topic_partition_t *found = NULL;
-	size_t count = 0;
-
-	groups = rd_kafka_ListConsumerGroupOffsets_result_groups(answer, &count);
-	if (count != 1)
-		return rc_fail(RC_PROTOCOL, "committed offset: %zu groups in the answer", count);
-	if (rd_kafka_group_result_error(groups[0]))
-		return rc_fail(RC_UNAVAILABLE, "committed offset: %s",
-		               rd_kafka_error_string(rd_kafka_group_result_error(groups[0])));
-	list = rd_kafka_group_result_partitions(groups[0]);
-	for (int i = 0; list && i < list->cnt; i++)
-		if (list->elems[i].partition == partition &&
-		    strcmp(list->elems[i].topic, topic) == 0)
-			found = &list->elems[i];
-	if (!found)
-		return rc_fail(RC_PROTOCOL, "committed offset: partition %d is not in the answer",
-		               (int)partition);
 	if (found->err == RD_KAFKA_RESP_ERR_UNSTABLE_OFFSET_COMMIT) {
 		out->unstable = true;
 		return OK;
@@ -58,18 +39,49 @@ static struct rc read_committed(const rd_kafka_event_t *answer, const char *topi
 	return OK;
 }
 
-struct rc kafka_query_committed(rd_kafka_t *rk, const char *group, const char *topic,
-                                int32_t partition, struct arena *arena, struct kafka_committed *out)
+static struct rc read_committed(const rd_kafka_event_t *answer,
+                                const rd_kafka_topic_partition_list_t *asked, struct arena *arena,
+                                struct kafka_committed *out)
 {
-	rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+	const rd_kafka_group_result_t **groups;
+	const rd_kafka_topic_partition_list_t *list;
+	size_t count = 0;
+
+	groups = rd_kafka_ListConsumerGroupOffsets_result_groups(answer, &count);
+	if (count != 1)
+		return rc_fail(RC_PROTOCOL, "committed offset: %zu groups in the answer", count);
+	if (rd_kafka_group_result_error(groups[0]))
+		return rc_fail(RC_UNAVAILABLE, "committed offset: %s",
+		               rd_kafka_error_string(rd_kafka_group_result_error(groups[0])));
+	list = rd_kafka_group_result_partitions(groups[0]);
+	for (int i = 0; i < asked->cnt; i++) {
+		const rd_kafka_topic_partition_t *one = &asked->elems[i], *found = NULL;
+
+		if (list)
+			found = rd_kafka_topic_partition_list_find(list, one->topic,
+			                                           one->partition);
+		if (!found)
+			return rc_fail(RC_PROTOCOL,
+			               "committed offset: partition %d is not in the answer",
+			               (int)one->partition);
+		TRY(committed_from(found, arena, &out[i]));
+	}
+	return OK;
+}
+
+struct rc kafka_query_committed(rd_kafka_t *rk, const char *group, const char *topic, int32_t first,
+                                int32_t count, struct arena *arena, struct kafka_committed *out)
+{
+	rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(count);
 	rd_kafka_ListConsumerGroupOffsets_t *ask;
 	struct kafka_question q;
 	struct rc rc;
 
-	*out = (struct kafka_committed){ .exists = false };
-	rd_kafka_topic_partition_list_add(list, topic, partition);
+	for (int32_t i = 0; i < count; i++) {
+		out[i] = (struct kafka_committed){ .exists = false };
+		rd_kafka_topic_partition_list_add(list, topic, first + i);
+	}
 	ask = rd_kafka_ListConsumerGroupOffsets_new(group, list);
-	rd_kafka_topic_partition_list_destroy(list);
 	kafka_question_open(&q, rk, RD_KAFKA_ADMIN_OP_LISTCONSUMERGROUPOFFSETS, QUERY_TIMEOUT_MS);
 	rc = kafka_fail_error(rd_kafka_AdminOptions_set_require_stable_offsets(q.options, 1),
 	                      "committed offset");
@@ -78,9 +90,10 @@ struct rc kafka_query_committed(rd_kafka_t *rk, const char *group, const char *t
 		rc = kafka_question_wait(&q, "committed offset");
 	}
 	if (rc_ok(rc))
-		rc = read_committed(q.answer, topic, partition, arena, out);
+		rc = read_committed(q.answer, list, arena, out);
 	kafka_question_close(&q);
 	rd_kafka_ListConsumerGroupOffsets_destroy(ask);
+	rd_kafka_topic_partition_list_destroy(list);
 	return rc;
 }
 

@@ -26,8 +26,9 @@ struct kafka_committed {
 	int64_t offset;
 	struct str metadata;
 };
-struct rc kafka_query_committed(rd_kafka_t *, const char *group, const char *topic,
-                                int32_t partition, struct arena *, struct kafka_committed *out);
+/* Of so many partitions from the first on, in one request. out: one for each. */
+struct rc kafka_query_committed(rd_kafka_t *, const char *group, const char *topic, int32_t first,
+                                int32_t count, struct arena *, struct kafka_committed *out);
 
 #define TOPIC_ID_BYTES 32
 struct kafka_topic {
