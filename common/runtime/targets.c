@@ -72,20 +72,23 @@ static bool look_for_reader(struct targets *t, unsigned i, const struct broker *
 	return true;
 }
 
+/* Answers come later: all is asked for at one look. */
 bool targets_look(struct targets *t, const struct broker *b)
 {
 	struct targets now = *t;
+	bool known = true;
 	now.logic = t->worker->logic_version;
 	now.words[0] = '\0';
 	for (unsigned i = 0; i < t->count; i++) {
 		bool asks = t->logic == 0 || t->list[i].partitions == 0;
 		if (asks && !look_for_topic(&now, &t->list[i], b))
-			return false;
-		if (t->list[i].partitions > 0 && !t->understood[i] && !look_for_reader(&now, i, b))
-			return false;
+			known = false;
+		else if (t->list[i].partitions > 0 && !t->understood[i])
+			known &= look_for_reader(&now, i, b);
 	}
-	*t = now;
-	return true;
+	if (known)
+		*t = now;
+	return known;
 }
 
 struct str targets_deleted(const struct targets *t, const struct broker *b)

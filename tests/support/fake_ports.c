@@ -98,7 +98,8 @@ static void read_reference(void *self, int64_t from, uint64_t ticket)
 
 static int32_t partitions(void *self, struct str topic)
 {
-	const struct fake_ports *f = self;
+	struct fake_ports *f = self;
+	f->topics_asked++;
 	return f->missing && str_eq_c(topic, f->missing) ? 0 : f->partitions;
 }
 

@@ -32,7 +32,8 @@ struct fake_ports {
 	const char *transactional_id;
 	int32_t partitions;  /* of every topic but this: */
 	const char *missing; /* NULL: none */
-	int64_t logic;       /* of every group */
+	unsigned topics_asked;
+	int64_t logic; /* of every group */
 	struct fake_call calls[1024];
 	unsigned count, seen;
 	struct taken feed[FAKE_PARTITIONS]; /* what the next take of the partition brings */

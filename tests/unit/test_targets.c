@@ -81,6 +81,14 @@ static void what_is_not_answered_changes_nothing(void **state)
 	assert_int_equal(targets.logic, 1);
 }
 
+static void one_look_asks_for_all_topics(void **state)
+{
+	(void)state;
+	f.partitions = -1;
+	assert_false(targets_look(&targets, &f.ports.broker));
+	assert_int_equal(f.topics_asked, 2);
+}
+
 static void a_reader_must_understand_it_first(void **state)
 {
 	(void)state;
@@ -181,6 +189,7 @@ static void an_order_waits_for_the_topic_of_its_version(void **state)
 static const struct CMUnitTest tests[] = {
 	T(a_topic_is_needed_from_its_version_on),
 	T(what_is_not_answered_changes_nothing),
+	T(one_look_asks_for_all_topics),
 	T(a_reader_must_understand_it_first),
 	T(a_shard_waits_for_the_topic_of_its_version),
 	T(an_order_waits_for_the_topic_of_its_version),
