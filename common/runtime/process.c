@@ -13,12 +13,15 @@
 #include "common/runtime/publisher.h"
 #include "common/runtime/shard.h"
 #include "common/runtime/targets.h"
+#include "common/runtime/turns.h"
 
 #define HAPPENINGS_A_TURN 512
 #define CHUNK_RECORDS 512
 #define CHUNK_BYTES (256 * 1024)
 #define CHUNK_BYTES_INTERNAL (128 * 1024) /* a block's entries cost more than their bytes */
 #define TAKES_A_TURN 8
+#define CREDIT_BYTES 8388608 /* two fetches of a partition, about */
+#define RUN_BYTES 786432
 #define BACKLOG_OFFSETS 4096 /* of a shard, not taken yet */
 #define REOPEN_RETRY_MS 500
 #define TROUBLE_BYTES 240
@@ -55,8 +58,8 @@ struct process {
 	struct shard **shards; /* by partition; NULL: never seen */
 	struct shard_update *updates;
 	unsigned shard_count, shard_room;
-	unsigned next_take; /* where the next round of takes begins */
-	size_t held_bytes;  /* of batches */
+	struct turns turns;
+	size_t held_bytes; /* of batches */
 	struct publisher publisher;
 	struct reference_store *reference;
 	bool reading_reference;
@@ -142,6 +145,8 @@ struct process *process_new(const struct worker *worker, const struct ports *por
 	if (worker->batch_records && worker->batch_records < options->batch_records)
 		p->options.batch_records = worker->batch_records;
 	pacing_init(&p->pacing, &p->options);
+	/* A shard that made up for blocks would fill its batch alone, and transactions be small. */
+	turns_init(&p->turns, worker->entries ? 0 : CREDIT_BYTES);
 	arena_init(&p->memory, 4096);
 	p->reference = reference_store_new();
 	p->reference_ms = p->targets_said_ms = INT64_MIN / 2;
@@ -187,6 +192,7 @@ void process_free(struct process *p)
 	}
 	publisher_release(&p->publisher);
 	free_calls(p);
+	turns_release(&p->turns);
 	free(p->shards);
 	free(p->updates);
 	reference_store_free(p->reference);
@@ -212,6 +218,7 @@ static struct shard *shard_at(struct process *p, int32_t partition)
 	if (!p->shards[n]) {
 		p->shards[n] = memory_new(sizeof(struct shard));
 		shard_init(p->shards[n], &p->shard_setting, partition);
+		turns_add(&p->turns, partition);
 	}
 	return p->shards[n];
 }
@@ -661,8 +668,24 @@ static unsigned chunk_most(const struct process *p, const struct shard *s)
 	return share >= CHUNK_RECORDS ? CHUNK_RECORDS : share ? share : 1;
 }
 
-static bool take_for(struct process *p, struct shard *s, int64_t now_ms)
+/* Each batch of a transaction costs a block for every partition that it writes to. So of many shards
+ * each takes several chunks in a row, and a transaction in a backlog carries some of them only. */
+static void count_turn(struct process *p, unsigned place, const struct taken *taken)
 {
+	int64_t bytes = 0;
+
+	if (taken->untaken == 0) {
+		turns_took_all(&p->turns, place);
+		return;
+	}
+	for (unsigned i = 0; i < taken->count; i++)
+		bytes += 1 + (int64_t)taken->messages[i].value.len; /* an empty one counts, too */
+	turns_took(&p->turns, place, bytes, p->shard_setting.owned > SHARES_MOST ? RUN_BYTES : 0);
+}
+
+static bool take_for(struct process *p, unsigned place, int64_t now_ms)
+{
+	struct shard *s = p->shards[p->turns.order[place].partition];
 	const struct broker *b = &p->ports.broker;
 	int64_t until;
 	if (!shard_wants_records(s, &until))
@@ -673,6 +696,8 @@ static bool take_for(struct process *p, struct shard *s, int64_t now_ms)
 	        p->worker->entries ? CHUNK_BYTES_INTERNAL : CHUNK_BYTES, taken);
 	int64_t before = s->standing.position;
 	bool some = taken->count > 0;
+	if (some)
+		count_turn(p, place, taken);
 	shard_taken(s, now_ms, &p->updates[s->partition]);
 	carry_out(p, s, &p->updates[s->partition], now_ms);
 	return some || s->standing.position != before;
@@ -690,21 +715,21 @@ static bool may_take(const struct process *p, unsigned n)
 	return p->shards[n] && shard_is_untold(p->shards[n]);
 }
 
-/* A few chunks, shard after shard; true: there may be more. */
+/* A few chunks, each for the first shard that has one; true: there may be more. */
 static bool take(struct process *p, int64_t now_ms)
 {
 	unsigned taken = 0;
 	if (batches_are_full(p))
 		return false;
-	for (unsigned i = 0; i < p->shard_count && taken < TAKES_A_TURN; i++) {
-		unsigned n = (p->next_take + i) % p->shard_count;
+	for (unsigned place = 0; place < p->turns.count && taken < TAKES_A_TURN;) {
 		if (p->shard_setting.queued_records >= p->pacing.most)
 			break;
-		if (p->shards[n] && may_take(p, n) && take_for(p, p->shards[n], now_ms))
+		if (may_take(p, (unsigned)p->turns.order[place].partition) &&
+		    take_for(p, place, now_ms))
 			taken++;
+		else
+			place++;
 	}
-	if (p->shard_count)
-		p->next_take = (p->next_take + 1) % p->shard_count;
 	return taken > 0;
 }
 
@@ -733,6 +758,7 @@ bool process_turn(struct process *p)
 	p->shard_setting.lull =
 		pacing_rush_is_over(&p->pacing, p->taken_ms, now_ms) && !in_backlog(p);
 	p->shard_setting.telling = telling_is_due(p);
+	p->shard_setting.memory_short = memory_is_short(p);
 	publish(p, now_ms);
 	flush(p, now_ms);
 	p->more = !p->shard_setting.draining && take(p, now_ms);

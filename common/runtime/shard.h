@@ -107,6 +107,7 @@ struct shard_setting {
 	int64_t tell_interval_ms; /* as it is now; 0: sums go with every batch */
 	bool lull;                /* after a rush: nothing more comes that waiting would add up */
 	bool telling;             /* sums go with the next transaction */
+	bool memory_short;        /* nothing is taken until batches were flushed */
 	bool draining;
 	const struct shard *trying; /* whose turn it is to try; NULL: nobody's */
 	/* Of a replay, if given: told of each event before it is folded. */

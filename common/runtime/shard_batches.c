@@ -213,13 +213,21 @@ int64_t shard_flush_interval(const struct shard *s)
 	return soon ? o->flush_interval_ms : o->flush_interval_max_ms;
 }
 
+/* The shares of many shards are together more than a process may hold. */
+static bool holds_up_others(const struct shard *s)
+{
+	return s->setting->memory_short &&
+	       s->gathering.bytes * s->setting->owned >=
+	               shard_setting_memory(s->setting, LIMIT_GATHER_BYTES);
+}
+
 static bool flush_is_due(const struct shard *s, int64_t now_ms)
 {
 	if (s->state == SHARD_STOPPING)
 		return !s->carried && !s->release_sent;
 	if (!s->gathering.batches)
 		return s->flush_due;
-	return s->setting->draining || flush_is_full(s) ||
+	return s->setting->draining || flush_is_full(s) || holds_up_others(s) ||
 	       now_ms - s->flushed_ms >= shard_flush_interval(s);
 }
 

@@ -203,7 +203,7 @@ static void start(struct shard *s, int64_t now_ms, struct shard_update *u)
 	s->failures = 0;
 	s->words[0] = '\0';
 	s->flush_due = s->input_cursor < 0;
-	if (s->input_cursor < 0)
+	if (s->input_cursor <= 0) /* 0: an owner before has folded nothing into Redis */
 		cache_is_empty_in_store(&s->cache);
 	s->flushed = s->standing;
 	s->covered = s->standing.position;

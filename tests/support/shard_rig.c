@@ -160,6 +160,8 @@ void rig_run(struct rig *r, int32_t partition, const struct rig_claim *c)
 	assert_int_equal(asks & ~(unsigned)ASK_DUE, ASK_START);
 	s->due_ticket = 0;
 	timers_read(&s->timers, NULL, 0, true); /* nothing is due */
+	if (c->input_cursor == 0 && !c->knows_empty)
+		cache_clear(&s->cache);
 	assert_int_equal(s->state, SHARD_RUNNING);
 }
 

@@ -51,6 +51,7 @@ struct rig_claim {
 	int output_number;
 	const char *claimer; /* of the meta; NULL: "" */
 	bool released, torn, no_cursor, compacted;
+	bool knows_empty;               /* else it loads at R 0, too, as at any later one */
 	int64_t log_start, log_end;     /* log_end 0: far away */
 	uint32_t logic;                 /* of the meta; 0: 1 */
 	int64_t pin;                    /* of the meta; 0: -1 */

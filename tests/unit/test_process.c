@@ -16,10 +16,12 @@ static struct fake_ports f;
 static struct process *p;
 static struct arena memory;
 static struct process_options options;
+static int64_t input_cursor; /* R of the shards that are claimed; at 0 nothing is loaded */
 
 static int begin(void **state)
 {
 	(void)state;
+	input_cursor = 0;
 	fake_init(&f);
 	arena_init(&memory, 1024);
 	process_options_default(&options);
@@ -79,25 +81,29 @@ static void answer_claim(int32_t partition, uint64_t ticket)
 {
 	struct happening *h = fake_answer(&f, HAPPENED_CLAIMED, partition, ticket);
 	h->meta = (struct shard_meta){
-		.state = META_WHOLE, .logic_version = 1, .reference_pin = -1, .partitions = 2
+		.state = META_WHOLE,
+		.input_cursor = input_cursor,
+		.logic_version = 1,
+		.reference_pin = -1,
+		.partitions = 2,
 	};
 	turn();
 }
 
-/* From claim to running at 0, with K there. */
+/* From claim to running at R, with K there. */
 static void go_on_below(int32_t partition, const struct fake_call *claim, int64_t output_cursor)
 {
 	answer_claim(partition, claim->ticket);
 	answer_cursor(partition, fake_expect(&f, "read_cursor", partition)->ticket, output_cursor);
-	assert_int_equal(fake_expect(&f, "start", partition)->number, 0);
+	assert_int_equal(fake_expect(&f, "start", partition)->number, input_cursor);
 	const struct fake_call *due = fake_expect(&f, "read_due", partition);
-	fake_answer(&f, HAPPENED_DUE, partition, due->ticket);
+	fake_answer(&f, HAPPENED_DUE, partition, due->ticket)->due.cursor = input_cursor;
 	turn();
 }
 
 static void go_on(int32_t partition, const struct fake_call *claim)
 {
-	go_on_below(partition, claim, 0);
+	go_on_below(partition, claim, input_cursor);
 }
 
 static void run(int32_t partition)
@@ -790,16 +796,17 @@ static void a_drain_does_not_wait_for_reference_data(void **state)
 static void freed_in_the_middle_of_everything(void **state)
 {
 	(void)state;
+	input_cursor = 1;
 	open_producer();
 	run(0);
-	fold(0, 0, 900);
+	fold(0, 1, 900);
 	fake_expect(&f, "append", 0);
 	ended(published(), PUBLISH_COMMITTED);
-	fold(0, 1, 0);
+	fold(0, 2, 0);
 	published();
 	f.now_ms += 1000;
-	struct message m = tiny_deposit(&memory, 2, tiny_account(1, 0, 2), 5);
-	fake_feed(&f, 0, &m, 1, 3, true);
+	struct message m = tiny_deposit(&memory, 3, tiny_account(1, 0, 2), 5);
+	fake_feed(&f, 0, &m, 1, 4, true);
 	turn();
 	fake_expect(&f, "flush", 0);
 	fake_expect(&f, "load", 0);

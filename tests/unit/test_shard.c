@@ -316,6 +316,15 @@ static void a_batch_is_loaded_folded_published_flushed(void **state)
 
 /* Blocks are numbered only when the batch is sealed; the next batch must go on behind them. */
 /* contract: duties.envelope */
+static void a_shard_of_which_nothing_was_folded_loads_nothing(void **state)
+{
+	(void)state;
+	rig_run(&rig, 0, &(struct rig_claim){ .input_cursor = 0, .knows_empty = true });
+	struct message m[] = { deposit(0, 5) };
+	assert_int_equal(rig_take(&rig, 0, m, 1, -1, true), 0);
+	assert_int_equal(s->standing.position, 1);
+}
+
 static void output_numbers_have_no_gap_and_no_double(void **state)
 {
 	(void)state;
@@ -595,6 +604,23 @@ static void a_kept_flush_goes_again(void **state)
 	assert_int_equal(s->state, SHARD_RUNNING);
 	rig_flush(&rig, 0);
 	assert_int_equal(s->input_cursor, 2);
+}
+
+static void one_of_many_shards_flushes_at_once_where_memory_is_short(void **state)
+{
+	(void)state;
+	rig_run(&rig, 0, &fresh);
+	fold_one(deposit(0, 5));
+	rig_commit(&rig, 0);
+	rig.setting.memory_short = true;
+	assert_null(shard_next_flush(s, rig.now_ms)); /* it holds less than its share */
+	rig.setting.owned = (unsigned)(LIMIT_GATHER_BYTES / s->gathering.bytes) + 1;
+	rig.setting.memory_short = false;
+	assert_null(shard_next_flush(s, rig.now_ms));
+	rig.setting.memory_short = true;
+	assert_non_null(shard_next_flush(s, rig.now_ms));
+	rig.setting.owned = 1;
+	rig_flushed(&rig, 0, STORE_OK);
 }
 
 static void a_refused_or_unanswered_flush_means_A1(void **state)
@@ -1593,6 +1619,7 @@ static const struct CMUnitTest tests[] = {
 	T(without_a_whole_meta_it_is_rebuilt),
 	T(the_pin_is_waited_for),
 	T(a_batch_is_loaded_folded_published_flushed),
+	T(a_shard_of_which_nothing_was_folded_loads_nothing),
 	T(output_numbers_have_no_gap_and_no_double),
 	T(below_K_outputs_are_dropped_and_values_settled),
 	T(markers_alone_move_K_and_R),
@@ -1605,6 +1632,7 @@ static const struct CMUnitTest tests[] = {
 	T(a_kept_flush_is_no_excuse),
 	T(an_unreadable_entity_refuses_the_shard),
 	T(a_kept_flush_goes_again),
+	T(one_of_many_shards_flushes_at_once_where_memory_is_short),
 	T(a_refused_or_unanswered_flush_means_A1),
 	T(a_removed_figure_survives_coalescing),
 	T(figures_of_zero_do_not_exist),

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/runtime/turns.h"
+
+#include <stdlib.h>
+
+#include "common/base/memory.h"
+
+void turns_init(struct turns *t, int64_t credit)
+{
+	*t = (struct turns){ .credit = credit };
+}
+
+void turns_release(struct turns *t)
+{
+	free(t->order);
+	turns_init(t, t->credit);
+}
+
+void turns_add(struct turns *t, int32_t partition)
+{
+	t->order = memory_room(t->order, t->count, &t->room, sizeof(*t->order));
+	t->order[t->count++] = (struct turn){ .partition = partition, .had = t->most };
+}
+
+static void give_way(struct turns *t, unsigned place, int64_t had)
+{
+	struct turn moved = { .partition = t->order[place].partition, .had = had };
+
+	if (had > t->most)
+		t->most = had;
+	for (; place > 0 && t->order[place - 1].had > had; place--)
+		t->order[place] = t->order[place - 1];
+	for (; place + 1 < t->count && t->order[place + 1].had <= had; place++)
+		t->order[place] = t->order[place + 1];
+	t->order[place] = moved;
+}
+
+void turns_took(struct turns *t, unsigned place, int64_t bytes, int64_t run)
+{
+	struct turn *turn = &t->order[place];
+	int64_t least = t->most - t->credit;
+
+	turn->run += bytes;
+	if (turn->run >= run)
+		give_way(t, place, (turn->had > least ? turn->had : least) + turn->run);
+}
+
+void turns_took_all(struct turns *t, unsigned place)
+{
+	give_way(t, place, t->most - t->credit);
+}
