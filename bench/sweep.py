@@ -3,12 +3,14 @@
 a program cost that is written for this job alone (bench/single, where Go is installed)?
 
 All of them fold the same backlog on the same broker and Redis, one after the other and several
-times in turn, since a machine changes by more within an hour than they differ. What counts is the
-part of the first one's rate. Every result of the last turn is compared with the oracle.
+times in turn, since a machine changes by more within an hour than they differ. Each turn has another
+order. What counts is the part of the rate of FIRST. Every result of the last turn is compared with
+the oracle.
 """
 from __future__ import annotations
 
 import json
+import os
 import shutil
 import statistics
 import subprocess
@@ -79,6 +81,24 @@ def check_alone(expected: oracle.Expected, place: Place) -> check.Report:
     return report
 
 
+def forget_earlier_runs(place: Place) -> None:
+    """Else it depends on them whether Redis rewrites its append-only file during this one, and the
+    kernel writes their pages."""
+    with Redis(place.redis_url) as redis:
+        while "aof_rewrite_in_progress:1" in redis.command("INFO", "persistence"):
+            time.sleep(LOOK_S)
+        redis.command("BGREWRITEAOF")
+        while "aof_rewrite_in_progress:1" in redis.command("INFO", "persistence"):
+            time.sleep(LOOK_S)
+    os.sync()
+
+
+def order_of(entrants: list[Entrant], turn: int) -> list[Entrant]:
+    """Another one begins each turn, and every second turn goes backwards."""
+    step = -1 if turn % 2 else 1
+    return [entrants[(turn + step * at) % len(entrants)] for at in range(len(entrants))]
+
+
 class Sweep:
     def __init__(self, empty_place: Callable[[str], Place], scratch: Path, ladder: Ladder,
                  server_pids: dict[str, int], say: Callable[[str], None]) -> None:
@@ -124,6 +144,7 @@ class Sweep:
 
     def measure(self, entrant: Entrant, name: str, last: bool) -> tuple[job.Run, bool]:
         place = self.empty_place(name)
+        forget_earlier_runs(place)
         run = (self.run_workers if entrant.each else self.run_alone)(entrant, place)
         self.say(f"{entrant.words}: {run.rate:,.0f} events/s")
         if not last:
@@ -137,7 +158,7 @@ class Sweep:
         runs: dict[str, list[job.Run]] = {one.words: [] for one in entrants}
         exact = True
         for turn in range(turns):
-            for at, entrant in enumerate(entrants):
+            for at, entrant in enumerate(order_of(entrants, turn)):
                 run, ok = self.measure(entrant, f"sweep{turn}-{at}", turn == turns - 1)
                 runs[entrant.words].append(run)
                 exact &= ok
