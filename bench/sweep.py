@@ -3,9 +3,9 @@
 a program cost that is written for this job alone (bench/single, where Go is installed)?
 
 All of them fold the same backlog on the same broker and Redis, one after the other and several
-times in turn, since a machine changes by more within an hour than they differ. Each turn has another
-order. What counts is the part of the rate of FIRST. Every result of the last turn is compared with
-the oracle.
+times in turn, since a machine changes by more within an hour than they differ. Each turn has
+another order. What counts is the part of the rate of FIRST. Every result of the last turn is
+compared with the oracle.
 """
 from __future__ import annotations
 

@@ -668,8 +668,8 @@ static unsigned chunk_most(const struct process *p, const struct shard *s)
 	return share >= CHUNK_RECORDS ? CHUNK_RECORDS : share ? share : 1;
 }
 
-/* Each batch of a transaction costs a block for every partition that it writes to. So of many shards
- * each takes several chunks in a row, and a transaction in a backlog carries some of them only. */
+/* Each batch of a transaction costs a block for every partition that it writes to. So of many
+ * shards each takes several chunks in a row, and a backlog's transaction carries some only. */
 static void count_turn(struct process *p, unsigned place, const struct taken *taken)
 {
 	int64_t bytes = 0;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What more processes, partitions and topics ask of the brokers, which are librdkafka's mock cluster.
+ * What more processes, partitions and topics ask of the brokers: librdkafka's mock cluster.
  */
 #include <unistd.h>
 
