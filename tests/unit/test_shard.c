@@ -314,8 +314,6 @@ static void a_batch_is_loaded_folded_published_flushed(void **state)
 	assert_true(shard_is_quiet(s));
 }
 
-/* Blocks are numbered only when the batch is sealed; the next batch must go on behind them. */
-/* contract: duties.envelope */
 static void a_shard_of_which_nothing_was_folded_loads_nothing(void **state)
 {
 	(void)state;
@@ -325,6 +323,8 @@ static void a_shard_of_which_nothing_was_folded_loads_nothing(void **state)
 	assert_int_equal(s->standing.position, 1);
 }
 
+/* Blocks are numbered only when the batch is sealed; the next batch must go on behind them. */
+/* contract: duties.envelope */
 static void output_numbers_have_no_gap_and_no_double(void **state)
 {
 	(void)state;

@@ -390,8 +390,8 @@ struct rc kafka_cluster_spans(struct kafka_cluster *cluster, const char *topic, 
 
 /* ---- committed offsets ------------------------------------------------- */
 
-/* A coordinator that just started, or a transaction that is pending, is worth waiting for. Only
- * what is missing is asked for again: a busy group may never be without a transaction. */
+/* A coordinator that just started, or a transaction that is pending, is worth waiting for. It
+ * goes on at the first pending partition: a busy group may never be without a transaction. */
 struct rc kafka_cluster_committed(struct kafka_cluster *cluster, const char *group,
                                   const char *topic, int32_t partitions, struct arena *arena,
                                   struct committed *out)
