@@ -42,8 +42,8 @@ static int64_t processes(const struct waiting *w)
 
 /*
  * How many times dearer a record's part of a transaction is than with one process and SHARES_MOST
- * partitions: every process has transactions of its own, and each makes requests for all partitions
- * that it writes to. A backlog waits so many times longer.
+ * partitions: every process has transactions of its own, and each leaves a batch and a marker in
+ * all partitions that it writes to. A backlog waits so many times longer.
  */
 static int64_t spread(const struct waiting *w)
 {
@@ -51,7 +51,8 @@ static int64_t spread(const struct waiting *w)
 }
 
 /* In a backlog nobody waits for one event; at a high rate a fraction of that wait is allowed.
- * Where only figures wait, all processes together then make as many transactions as one would. */
+ * Where only figures wait, all processes together then make as many transactions as one would;
+ * where outputs do, only once each of them has a high rate of its own. */
 static int64_t wait_ms(const struct pacing *p, const struct waiting *w)
 {
 	const struct process_options *o = p->options;
@@ -61,9 +62,9 @@ static int64_t wait_ms(const struct pacing *p, const struct waiting *w)
 	if (w->backlog)
 		return o->txn_interval_max_ms * spread(w);
 	if (!w->outputs)
-		return 2 * o->txn_interval_light_ms * (p->busy ? processes(w) : 1);
-	if (p->busy)
-		return o->txn_interval_max_ms / 4;
+		return 2 * o->txn_interval_light_ms * (p->load ? processes(w) : 1);
+	if (p->load)
+		return o->txn_interval_max_ms / 4 * earlier(p->load, processes(w));
 	return w->records >= WORTH_RECORDS ? 0 : o->txn_interval_light_ms;
 }
 
@@ -84,15 +85,15 @@ void pacing_begun(struct pacing *p, const struct waiting *w, unsigned records, i
 	int64_t soonest_ms = now_ms - p->options->txn_interval_min_ms;
 
 	p->paced_ms = earlier(later(p->paced_ms + wait_ms(p, w), soonest_ms), now_ms);
-	p->busy = records * processes(w) >= (now_ms - p->begun_ms) * BUSY_RECORDS_A_MS;
-	if (p->busy)
+	p->load = records * processes(w) / (later(now_ms - p->begun_ms, 1) * BUSY_RECORDS_A_MS);
+	if (p->load)
 		p->busy_ms = now_ms;
 	p->spread = spread(w);
 	p->begun_ms = now_ms;
 	p->carried = records;
 }
 
-/* Sums cost brokers as many requests as all else of a transaction: few of those have them. Only
+/* Sums go to as many partitions as all else of a transaction: few of those have them. Only
  * ever doubled, so that times of one interval are times of the shorter ones, too. */
 static void set_tell_interval(struct pacing *p, int64_t took_ms)
 {

@@ -26,12 +26,12 @@ struct pacing {
 	const struct process_options *options;
 	unsigned most;            /* folded records that may wait for a transaction */
 	int64_t tell_interval_ms; /* how often sums go with one; 0: always */
-	int64_t busy_ms;          /* when a transaction was `busy` last */
+	int64_t busy_ms;          /* when a transaction had a `load` last */
 	/* Of the last transaction: */
 	int64_t begun_ms;
 	int64_t paced_ms;  /* the next is spaced from here on; may lie before begun_ms */
 	unsigned carried;  /* records */
-	bool busy;         /* they had come at a high rate */
+	int64_t load;      /* how many times a high rate they had come at; 0: less */
 	int64_t spread;    /* how many times dearer than usual it was for each of them */
 	int64_t failed_ms; /* what the last one took that failed by time */
 };

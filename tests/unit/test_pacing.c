@@ -93,6 +93,16 @@ static void more_processes_make_no_more_transactions_for_figures(void **state)
 	assert_int_equal(wait_at(1250, 2, true), wait_at(5000, 8, true));
 }
 
+/* Four times as long at most. */
+static void outputs_wait_longer_where_each_process_has_a_high_rate(void **state)
+{
+	(void)state;
+	assert_int_equal(wait_at(60000, 8, true), wait_at(20000, 8, true));
+	assert_int_equal(wait_at(15000, 4, true), 2 * wait_at(30000, 8, true));
+	assert_int_equal(wait_at(15000, 2, true), 4 * wait_at(60000, 8, true));
+	assert_int_equal(wait_at(60000, 1, true), wait_at(15000, 2, true));
+}
+
 static void few_shards_have_larger_parts(void **state)
 {
 	(void)state;
@@ -146,6 +156,7 @@ static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(what_others_wait_for_goes_at_once),
 	cmocka_unit_test(a_spread_backlog_has_no_more_transactions),
 	cmocka_unit_test(more_processes_make_no_more_transactions_for_figures),
+	cmocka_unit_test(outputs_wait_longer_where_each_process_has_a_high_rate),
 	cmocka_unit_test(few_shards_have_larger_parts),
 	cmocka_unit_test(processes_share_the_memory_of_one),
 	cmocka_unit_test(nothing_waits_for_more_after_a_rush),
