@@ -715,20 +715,32 @@ static bool may_take(const struct process *p, unsigned n)
 	return p->shards[n] && shard_is_untold(p->shards[n]);
 }
 
+/* One that was handed over asks Redis for each new entity. The others would fill every batch while
+ * it waits, and it would never make up for that. */
+static bool is_waited_for(const struct shard *s)
+{
+	return s->load_ticket && s->untaken >= BACKLOG_OFFSETS;
+}
+
 /* A few chunks, each for the first shard that has one; true: there may be more. */
 static bool take(struct process *p, int64_t now_ms)
 {
 	unsigned taken = 0;
+	int64_t most_had = INT64_MAX;
 	if (batches_are_full(p))
 		return false;
 	for (unsigned place = 0; place < p->turns.count && taken < TAKES_A_TURN;) {
-		if (p->shard_setting.queued_records >= p->pacing.most)
+		unsigned n = (unsigned)p->turns.order[place].partition;
+		if (p->shard_setting.queued_records >= p->pacing.most ||
+		    p->turns.order[place].had > most_had)
 			break;
-		if (may_take(p, (unsigned)p->turns.order[place].partition) &&
-		    take_for(p, place, now_ms))
+		if (may_take(p, n) && take_for(p, place, now_ms)) {
 			taken++;
-		else
-			place++;
+			continue;
+		}
+		if (is_waited_for(p->shards[n]))
+			most_had = earlier(most_had, turns_lead(&p->turns, place));
+		place++;
 	}
 	return taken > 0;
 }

@@ -5,6 +5,8 @@
 
 #include "common/base/memory.h"
 
+#define LEAD_PARTS 8 /* of the credit */
+
 void turns_init(struct turns *t, int64_t credit)
 {
 	*t = (struct turns){ .credit = credit };
@@ -48,4 +50,9 @@ void turns_took(struct turns *t, unsigned place, int64_t bytes, int64_t run)
 void turns_took_all(struct turns *t, unsigned place)
 {
 	give_way(t, place, t->most - t->credit);
+}
+
+int64_t turns_lead(const struct turns *t, unsigned place)
+{
+	return t->credit ? t->order[place].had + t->credit / LEAD_PARTS : INT64_MAX;
 }

@@ -35,5 +35,7 @@ void turns_add(struct turns *, int32_t partition);
 void turns_took(struct turns *, unsigned place, int64_t bytes, int64_t run);
 /* It took the last ones: those that come next wait for nobody's backlog. */
 void turns_took_all(struct turns *, unsigned place);
+/* What another shard may have had at most to go on while the one at this place is waited for. */
+int64_t turns_lead(const struct turns *, unsigned place);
 
 #endif
