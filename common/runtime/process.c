@@ -719,7 +719,7 @@ static bool may_take(const struct process *p, unsigned n)
  * it waits, and it would never make up for that. */
 static bool is_waited_for(const struct shard *s)
 {
-	return s->load_ticket && s->untaken >= BACKLOG_OFFSETS;
+	return s->load_ticket && s->chunk.taken.untaken >= BACKLOG_OFFSETS;
 }
 
 /* A few chunks, each for the first shard that has one; true: there may be more. */

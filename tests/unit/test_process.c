@@ -324,6 +324,59 @@ static void a_backlog_goes_on_between_fetches(void **state)
 	fake_expect(&f, "publish", -1);
 }
 
+/* How many of so many large records of a backlog shard 0 takes; the next one stays fed. */
+static unsigned takes_of_a_backlog(unsigned most)
+{
+	static char value[200000]; /* no event: its bytes count all the same */
+	static struct message large;
+	unsigned taken = 0;
+
+	for (; taken < most; taken++) {
+		large = (struct message){ .offset = taken, .value = str_of(value, sizeof(value)) };
+		fake_feed(&f, 0, &large, 1, taken + 1, false);
+		f.feed[0].untaken = 100000;
+		turn();
+		if (f.feed[0].count)
+			break;
+	}
+	return taken;
+}
+
+/* Shard 1 was handed over, and has so many more records. Returns the load that it waits for. */
+static const struct fake_call *one_waits_for_a_load(int64_t untaken)
+{
+	static struct message m;
+
+	run_without_flushes();
+	input_cursor = 5;
+	run(1);
+	m = tiny_deposit(&memory, input_cursor, tiny_account(0, 1, 2), 5);
+	fake_feed(&f, 1, &m, 1, input_cursor + 1, untaken == 0);
+	f.feed[1].untaken = untaken;
+	turn();
+	return fake_expect(&f, "load", 1);
+}
+
+static void no_shard_runs_far_ahead_of_a_backlog_that_loads(void **state)
+{
+	const struct fake_call *load = one_waits_for_a_load(100000);
+
+	(void)state;
+	assert_in_range(takes_of_a_backlog(20), 2, 10);
+	assert_sleeps();
+	fake_answer(&f, HAPPENED_LOADED, 1, load->ticket)->load.values =
+		arena_zalloc(&memory, load->load->count * sizeof(struct loaded));
+	turn();
+	assert_int_equal(f.feed[0].count, 0);
+}
+
+static void a_load_without_a_backlog_holds_nobody_up(void **state)
+{
+	(void)state;
+	one_waits_for_a_load(0);
+	assert_int_equal(takes_of_a_backlog(20), 20);
+}
+
 /* Under light load the first goes at once, and what follows it goes together. */
 static void few_records_wait_for_more(void **state)
 {
@@ -822,6 +875,8 @@ static const struct CMUnitTest tests[] = {
 	T(an_abort_sends_the_same_again_after_a_while),
 	T(a_busy_process_sleeps_until_the_next_transaction),
 	T(a_backlog_goes_on_between_fetches),
+	T(no_shard_runs_far_ahead_of_a_backlog_that_loads),
+	T(a_load_without_a_backlog_holds_nobody_up),
 	T(few_records_wait_for_more),
 	T(a_wait_is_made_up_for),
 	T(an_unknown_outcome_claims_every_shard_again),
