@@ -112,8 +112,7 @@ static void take(int32_t partition, int64_t offset)
 
 	while ((record = rd_kafka_consume_queue(queues[partition], WAIT_MS)) && record->err)
 		rd_kafka_message_destroy(record); /* the end of the partition */
-	assert_non_null(record);
-	assert_int_equal(record->offset, offset);
+	assert_int_equal(record ? record->offset : -1, offset);
 	rd_kafka_message_destroy(record);
 }
 
