@@ -45,7 +45,7 @@ readonly KAFKA_VERSION=4.1.0
 readonly RDKAFKA_MIN=2.14.2      # older ones lose or repeat transactional output in known cases
 readonly RDKAFKA_BAD='2.5.0 2.10.0'
 readonly RDKAFKA_TESTED=2.14.2   # Debian's sources move on: others are built with a warning
-readonly RDKAFKA_BUILD=oidc+6    # raised when the same sources are to be built anew
+readonly RDKAFKA_BUILD=oidc+7    # raised when the same sources are to be built anew
 readonly HIREDIS_MIN=1.2.0       # TLS, RESP3 and async timeouts
 readonly YYJSON_MIN=0.10.0
 readonly UPLOT_MIN=1.6.30
@@ -393,7 +393,7 @@ rdkafka_fit() { # VERSION
 # all have got other addresses are never found again.
 readonly RDKAFKA_FLAGS='-DHAVE_ATOMICS_32_ATOMIC=1 -DHAVE_ATOMICS_64_ATOMIC=1'
 
-# Each patch keeps workers from hanging or from needless requests; how, stands in its file.
+# Each patch keeps workers from hanging or from needless work; how, stands in its file.
 patch_rdkafka() { # PART SOURCES VERSION
 	local file
 	[ "$3" = $RDKAFKA_TESTED ] || say "$1" \
@@ -420,8 +420,8 @@ fetch_rdkafka() {
 }
 
 # build_rdkafka PART DIR PREFIX OPTION...: from DIR/src, which is removed. librdkafka.a becomes a
-# linker script that names the archive and libcurl, which OIDC needs: a build of any revision links
-# with it.
+# linker script that names the archive and libcurl, which OIDC needs where curl.patch did not fit: a
+# build of any revision links with it.
 build_rdkafka() {
 	local part=$1 dir=$2 prefix=$3 archive=$3/lib/librdkafka.a
 	shift 3

@@ -113,7 +113,6 @@ static void it_ends_before_a_revocation_is_answered(void **state)
 	assert_that_it_ends();
 }
 
-/* As a worker whose time for the drain is over. */
 static void it_ends_while_it_leaves_the_group(void **state)
 {
 	(void)state;

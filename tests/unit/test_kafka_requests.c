@@ -2,6 +2,7 @@
 /*
  * What more processes, partitions and topics ask of the brokers: librdkafka's mock cluster.
  */
+#include <stdio.h>
 #include <unistd.h>
 
 #include <librdkafka/rdkafka.h>
@@ -17,11 +18,14 @@
 
 #define FETCH 1 /* the request's number in Kafka's protocol */
 #define OFFSET_FETCH 9
+#define HEARTBEAT 12
 #define PARTITIONS 4
 #define WAIT_MS 60000
 #define QUIET_MS 2000
 #define QUIET_FETCHES_MOST 8 /* of the 20 that fetch.wait.max.ms makes */
 #define BUSY_FETCHES 12
+#define SETTLED_HEARTBEATS 8 /* of a member, in the first QUIET_MS after a rebalance */
+#define STEADY_HEARTBEATS 4  /* in QUIET_MS later on */
 
 static struct kafka_client carrier, client;
 static rd_kafka_mock_cluster_t *mock;
@@ -158,11 +162,68 @@ static void no_partition_waits_behind_a_long_fetch(void **state)
 	} while (requests(FETCH) < BUSY_FETCHES);
 }
 
+static unsigned heartbeats_in_quiet_ms(void)
+{
+	int64_t from_ms = system_now_ms();
+	int64_t count;
+
+	rd_kafka_mock_clear_requests(mock);
+	usleep(QUIET_MS * 1000);
+	count = requests(HEARTBEAT);
+	from_ms = system_now_ms() - from_ms;
+	return (unsigned)((count * QUIET_MS + from_ms / 2) / from_ms);
+}
+
+/* It leaves the assignment unanswered, so that no fetch wakes the thread of the heartbeats. */
+static void join_anew(void)
+{
+	static char group[32];
+	rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+	rd_kafka_queue_t *queue;
+	rd_kafka_event_t *event;
+	rd_kafka_conf_t *conf;
+
+	kafka_client_close(&client);
+	snprintf(group, sizeof(group), "g%lld", (long long)system_now_ms());
+	options.group = group;
+	assert_true(rc_ok(kafka_conf_new(&options, &conf)));
+	assert_true(rc_ok(kafka_input_configure(&options, conf)));
+	rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);
+	assert_true(rc_ok(kafka_client_open(&client, RD_KAFKA_CONSUMER, conf)));
+	rd_kafka_topic_partition_list_add(list, "in", RD_KAFKA_PARTITION_UA);
+	assert_int_equal(rd_kafka_subscribe(client.rk, list), 0);
+	rd_kafka_topic_partition_list_destroy(list);
+	queue = rd_kafka_queue_get_consumer(client.rk);
+	event = rd_kafka_queue_poll(queue, WAIT_MS);
+	assert_int_equal(rd_kafka_event_type(event), RD_KAFKA_EVENT_REBALANCE);
+	rd_kafka_event_destroy(event);
+	rd_kafka_queue_destroy(queue);
+}
+
+static void heartbeats_are_frequent_after_a_rebalance_only(void **state)
+{
+	int64_t until_ms = system_now_ms() + WAIT_MS;
+	unsigned steady;
+
+	(void)state;
+	rd_kafka_mock_group_initial_rebalance_delay_ms(mock, 0);
+	do { /* a busy machine gets further tries */
+		assert_true(system_now_ms() < until_ms);
+		join_anew();
+	} while (heartbeats_in_quiet_ms() < SETTLED_HEARTBEATS);
+	do {
+		assert_true(system_now_ms() < until_ms);
+		steady = heartbeats_in_quiet_ms();
+	} while (steady < STEADY_HEARTBEATS);
+	assert_in_range(steady, STEADY_HEARTBEATS, STEADY_HEARTBEATS + 1);
+}
+
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, end)
 static const struct CMUnitTest tests[] = {
 	T(a_look_at_the_brokers_brings_no_topics),
 	T(offsets_of_all_partitions_are_one_request),
 	T(a_consumer_without_records_fetches_rarely),
 	T(no_partition_waits_behind_a_long_fetch),
+	T(heartbeats_are_frequent_after_a_rebalance_only),
 };
 TESTING_MAIN(tests)

@@ -152,7 +152,6 @@ static int serve(const struct kafka_client *member)
 
 	if (end)
 		rd_kafka_message_destroy(end);
-	/* It also wakes the thread that sends heartbeats, as a worker's look at its group does. */
 	assert_int_equal(rd_kafka_assignment(member->rk, &list), 0);
 	count = list->cnt;
 	rd_kafka_topic_partition_list_destroy(list);

@@ -21,8 +21,6 @@
 
 #define LOOK_MS 500
 #define LOOK_LOST_MS 20
-#define LOOK_SETTLING_MS 50
-#define SETTLING_MS 2000 /* after a rebalance, which mostly has a second round */
 
 static void put_happening(struct kafka_input *input, enum happening_kind kind, int32_t number)
 {
@@ -195,7 +193,6 @@ static void on_rebalance(struct kafka_input *input, rd_kafka_event_t *event)
 	log_info("rebalance", LOG_TEXT("what", assign ? "assign" : "revoke"),
 	         LOG_INT("partitions", list->cnt), LOG_END);
 	input->looked_ms = 0;
-	input->rebalanced_ms = system_now_ms();
 	if (!assign)
 		on_revoke(input, list);
 	else if (input->leaving)
@@ -268,15 +265,6 @@ static void look_at(struct kafka_input *input, struct partition *p, uint64_t mem
 		give(input, p, member);
 }
 
-/* librdkafka sends a heartbeat only when its main thread wakes, by itself once a second. A look
- * wakes it, and the heartbeat's answer is how a member learns of the next round. */
-static int64_t look_ms(const struct kafka_input *input, bool lost, int64_t now_ms)
-{
-	if (lost)
-		return LOOK_LOST_MS;
-	return now_ms - input->rebalanced_ms < SETTLING_MS ? LOOK_SETTLING_MS : LOOK_MS;
-}
-
 static void look(struct kafka_input *input)
 {
 	bool lost = rd_kafka_assignment_lost(input->client.rk) != 0;
@@ -284,7 +272,7 @@ static void look(struct kafka_input *input)
 	int64_t now_ms = system_now_ms();
 	uint64_t member;
 
-	if (!doubt && now_ms - input->looked_ms < look_ms(input, lost, now_ms))
+	if (!doubt && now_ms - input->looked_ms < (lost ? LOOK_LOST_MS : LOOK_MS))
 		return;
 	input->looked_ms = now_ms;
 	member = member_now(input);

@@ -56,11 +56,10 @@ struct kafka_input {
 	bool parting;  /* a revoke is to be answered */
 	bool changing; /* the assignment is being changed though no event asks for it */
 	bool leaving, closing;
-	uint64_t joined;       /* the member as which the latest assignment came */
-	int64_t looked_ms;     /* when the membership was looked at last */
-	int64_t rebalanced_ms; /* of the latest event */
-	bool is_member;        /* as of looked_ms */
-	atomic_bool doubt;     /* the publisher met another member than it should */
+	uint64_t joined;   /* the member as which the latest assignment came */
+	int64_t looked_ms; /* when the membership was looked at last */
+	bool is_member;    /* as of looked_ms */
+	atomic_bool doubt; /* the publisher met another member than it should */
 	struct handful *spare;
 	unsigned spare_count;
 	struct kafka_statistics_box statistics;

@@ -20,6 +20,8 @@ struct rc kafka_query_configure(const struct kafka_options *options, rd_kafka_co
 	/* A group's coordinator, too, is forgotten after so long without a question. By itself
 	 * librdkafka keeps to the one it knows, though that has left the cluster (its issue 5511). */
 	TRY(kafka_conf_put(conf, "metadata.max.age.ms", "1000"));
+	/* Metrics for the brokers (KIP-714) take memory, and say nothing of such a client. */
+	TRY(kafka_conf_put(conf, "enable.metrics.push", "false"));
 	return kafka_conf_put_properties(conf, options);
 }
 
