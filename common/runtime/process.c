@@ -587,7 +587,7 @@ static bool in_backlog(const struct process *p)
 /* Together, since blocks and fetches fill them unevenly. */
 static bool batches_are_full(const struct process *p)
 {
-	size_t bytes = 0, most = shard_setting_memory(&p->shard_setting, LIMIT_BATCH_BYTES);
+	size_t bytes = 0, most = shard_setting_batch_bytes(&p->shard_setting);
 
 	for (unsigned i = 0; i < p->shard_count; i++)
 		if (p->shards[i])

@@ -121,6 +121,11 @@ static inline size_t shard_setting_memory(const struct shard_setting *setting, s
 	return part_of(limit, setting->owned, setting->partitions);
 }
 
+static inline size_t shard_setting_batch_bytes(const struct shard_setting *setting)
+{
+	return transaction_part_of(LIMIT_BATCH_BYTES, setting->owned, setting->partitions);
+}
+
 struct shard {
 	struct shard_setting *setting;
 	int32_t partition;

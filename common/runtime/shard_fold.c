@@ -84,7 +84,7 @@ void *view_push(struct view *v, unsigned n, struct list *list, size_t item_size)
  * whose batches cannot go does not hold up the others. */
 static size_t batch_bytes_most(const struct shard_setting *setting)
 {
-	size_t all = shard_setting_memory(setting, LIMIT_BATCH_BYTES);
+	size_t all = shard_setting_batch_bytes(setting);
 
 	return setting->owned > 4 ? 2 * share_of(all, setting->owned) : all / 2;
 }

@@ -35,4 +35,11 @@ static inline size_t part_of(size_t limit, unsigned shards, unsigned partitions)
 	return part < limit ? part : limit;
 }
 
+/* The same for what waits for a transaction, as if it had one shard more: each process has
+ * transactions of its own, and their price is the same however little they carry. */
+static inline size_t transaction_part_of(size_t limit, unsigned shards, unsigned partitions)
+{
+	return part_of(limit, shards + 1, partitions);
+}
+
 #endif

@@ -125,6 +125,15 @@ static void processes_share_the_memory_of_one(void **state)
 	assert_int_equal(part_of(800, 1, 0), 800);
 }
 
+static void transactions_get_the_part_of_one_shard_more(void **state)
+{
+	(void)state;
+	assert_int_equal(transaction_part_of(800, 3, 8), 400);
+	assert_int_equal(transaction_part_of(800, 1, 8), 200);
+	assert_int_equal(transaction_part_of(800, 8, 8), 800);
+	assert_int_equal(transaction_part_of(800, 1, 2), 800);
+}
+
 static void nothing_waits_for_more_after_a_rush(void **state)
 {
 	const struct waiting w = { .records = 1, .outputs = true, .shards = 8, .partitions = 8 };
@@ -159,6 +168,7 @@ static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(outputs_wait_longer_where_each_process_has_a_high_rate),
 	cmocka_unit_test(few_shards_have_larger_parts),
 	cmocka_unit_test(processes_share_the_memory_of_one),
+	cmocka_unit_test(transactions_get_the_part_of_one_shard_more),
 	cmocka_unit_test(nothing_waits_for_more_after_a_rush),
 	cmocka_unit_test(small_is_what_all_partitions_write),
 };
