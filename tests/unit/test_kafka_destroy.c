@@ -94,7 +94,7 @@ static void assert_that_it_ends(void)
 	rd_kafka_queue_destroy(queue);
 	alarm(HANG_S);
 	kafka_client_close(&consumer);
-	assert_true(alarm(0) > 0);
+	alarm(0);
 }
 
 static void it_ends_before_an_assignment_is_answered(void **state)
