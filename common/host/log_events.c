@@ -70,6 +70,9 @@ const struct log_event log_events[] = {
 	{ "other_store", LOG_WARN,
 	  "The process on `host` keeps this group's state in another Redis or under another "
 	  "redis.prefix; this one waits outside the group until that one has ended." },
+	{ "offsets_awaited", LOG_WARN,
+	  "The input topic or the group's first offsets are missing; the process waits outside "
+	  "the group, so that tallyctl topics create can commit them." },
 	{ "producer_failed", LOG_WARN,
 	  "The transactional producer could not be initialized; it is retried. See `error`." },
 	{ "redis_error", LOG_WARN,

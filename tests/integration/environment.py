@@ -19,8 +19,8 @@ WAIT_S = 60.0
 class Company:
     """Orders that were sent so far must be in the figures, to the last unit."""
 
-    def __init__(self, stage: Stage) -> None:
-        self.stage, self.place, self.orders = stage, ctl.prepare(stage), 0
+    def __init__(self, stage: Stage, place: Place | None = None) -> None:
+        self.stage, self.place, self.orders = stage, place or ctl.prepare(stage), 0
 
     def send(self) -> None:
         events = []

@@ -135,7 +135,7 @@ def lose_and_repair(run: Run, redis: Redis, empty: bool) -> None:
     run.lose()
     if empty:
         redis.command("FLUSHALL")
-    must_refuse_to_run(run, "no committed offset")
+    must_refuse_to_run(run, "no committed offset here")
     done = tallyctl(run.place, "topics", "create", "--partitions", str(ctl.PARTITIONS), check=False)
     must(done.returncode == REFUSED and "tallyctl repair" in done.stderr,
          f"topics create began lost shards anew: {done.stdout}{done.stderr}")

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import re
 import subprocess
+import time
 
 import ctl
 from environment import ROUND, Company, Log, cursor, run_all, said
@@ -18,6 +19,7 @@ from rig.stage import Stage, main, must
 from rig.workers import tallyctl
 
 EX_NOPERM = 77
+FIRST_OFFSETS_S = 5  # so long a process waits that finds its topic without
 TOO_LARGE = "Message size too large"
 SMALLEST, LARGEST = "250", "10485760"  # bytes: the marks of transactions still fit
 SOON_SEEN = {"kafka.topic.metadata.refresh.interval.ms": "1000"}  # by default five minutes
@@ -27,6 +29,25 @@ def must_be_untouched(company: Company) -> None:
     """What was sent last is not counted; the figures are those before it."""
     company.orders -= ROUND
     company.must_be_exact("refused")
+
+
+def started_first(stage: Stage) -> None:
+    """Workers that were started before their topics let their shards be made, however late."""
+    company = Company(stage, stage.place())
+    create = ("topics", "create", "--partitions", str(ctl.PARTITIONS), "--reference")
+    fleet = company.fleet(SOON_SEEN)
+    orders = fleet.named("orders")[0]
+    orders.settings["http.address"] = f"127.0.0.1:{free_port()}"
+    logs = [Log(worker) for worker in fleet.members]
+    with fleet:
+        for log in logs:
+            log.must_say("offsets_awaited", "does not exist: run tallyctl topics create")
+        wrong = ctl.write(stage, "wrong.json", [{"kind": "person"}])
+        must(tallyctl(company.place, *create, str(wrong), check=False).returncode, "published")
+        time.sleep(FIRST_OFFSETS_S + 1)
+        must("has no committed offsets" in said(orders, "/readyz?verbose"), "the cause is not said")
+        tallyctl(company.place, *create, str(ctl.write(stage, "people.json", ctl.PEOPLE)))
+        company.must_go_on("started first")
 
 
 def partitions_added(stage: Stage) -> None:
@@ -161,7 +182,7 @@ def redis_shared(stage: Stage) -> None:
 
 
 def test() -> None:
-    run_all("env-topics", (partitions_added, topic_made_anew, log_cut, newer_logic,
+    run_all("env-topics", (started_first, partitions_added, topic_made_anew, log_cut, newer_logic,
                            output_refuses, redis_shared))
 
 

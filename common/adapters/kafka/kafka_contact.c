@@ -12,6 +12,7 @@
 
 #include "common/adapters/kafka/kafka_query.h"
 #include "common/adapters/lane.h"
+#include "common/adapters/system_clock.h"
 #include "common/base/log.h"
 #include "common/base/memory.h"
 #include "common/base/must.h"
@@ -24,6 +25,7 @@
 
 #define GROUP_AGAIN_MS 250 /* before the group may be joined */
 #define SAY_AGAIN_LOOKS 240
+#define FIRST_OFFSETS_MS 5000 /* they may be under way where a process finds a topic without */
 
 static const char nobody[] = "no broker responds: see kafka_client_error in the log";
 
@@ -41,6 +43,8 @@ struct kafka_contact {
 	unsigned unanswered;                    /* looks in a row at which nobody got an answer */
 	char found[CONTACT_TROUBLE_BYTES];      /* at the look under way */
 	unsigned elsewhere;                     /* looks in a row that found others elsewhere */
+	unsigned uncreated;                     /* looks that found no committed offset */
+	int64_t offsets_due_ms;                 /* so long those are waited for */
 	_Atomic enum kafka_place place;
 	pthread_mutex_t lock; /* of the ends and the trouble */
 	char trouble[CONTACT_TROUBLE_BYTES];
@@ -120,6 +124,42 @@ static bool look(struct kafka_contact *c)
 	return !c->contacts[CONTACT_CONSUMER].missed && !c->contacts[CONTACT_CURSOR].missed;
 }
 
+/* ---- the group's first offsets ---- */
+
+/*
+ * Brokers take offsets from tallyctl only while the group has no members, so a process that joined
+ * as soon as its topic is there would keep its own shards from being created. Offsets that are
+ * missing for longer were lost: then it joins, and each shard says what to do.
+ */
+static bool awaits_offsets(struct kafka_contact *c, struct arena *memory)
+{
+	rd_kafka_t *rk = c->contacts[CONTACT_CURSOR].rk;
+	const struct kafka_options *options = c->options;
+	struct kafka_committed first;
+	struct kafka_topic topic;
+	struct rc rc =
+		kafka_query_committed(rk, options->group, options->topic, 0, 1, memory, &first);
+	bool missing;
+
+	if (rc_ok(rc) && (first.exists || first.unstable))
+		return false;
+	if (c->uncreated == 0 && rc_ok(rc))
+		c->offsets_due_ms = system_now_ms() + FIRST_OFFSETS_MS;
+	missing = kafka_query_topic(rk, options->topic, &topic).code == RC_NOT_FOUND;
+	if (missing)
+		c->offsets_due_ms = INT64_MAX;
+	if (system_now_ms() >= c->offsets_due_ms)
+		return false;
+	snprintf(c->found, sizeof(c->found), "topic %s %s", options->topic,
+	         missing ? "does not exist: run tallyctl topics create"
+	                 : "has no committed offsets: for a new installation run tallyctl topics "
+	                   "create, otherwise tallyctl repair");
+	if (c->uncreated++ % SAY_AGAIN_LOOKS == 0)
+		log_warn("offsets_awaited", LOG_TEXT("group", options->group),
+		         LOG_TEXT("reason", c->found), LOG_END);
+	return true;
+}
+
 /* ---- the others of the group ---- */
 
 /* Who has joined gives way to an older store only, so that of two that came at once one stays. */
@@ -165,7 +205,8 @@ static void look_at_group(struct kafka_contact *c)
 		c->elsewhere = 0;
 	if (other && atomic_load(&c->place) == KAFKA_PLACE_JOINED)
 		atomic_store(&c->place, KAFKA_PLACE_TAKEN);
-	else if (!other && rc_ok(rc) && atomic_load(&c->place) == KAFKA_PLACE_UNKNOWN)
+	else if (!other && rc_ok(rc) && atomic_load(&c->place) == KAFKA_PLACE_UNKNOWN &&
+	         !awaits_offsets(c, &memory))
 		atomic_store(&c->place, KAFKA_PLACE_FREE);
 	else if (!rc_ok(rc) && atomic_load(&c->place) == KAFKA_PLACE_UNKNOWN)
 		snprintf(c->found, sizeof(c->found), "%s", rc_text());

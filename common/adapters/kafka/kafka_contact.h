@@ -10,7 +10,8 @@
  * from where it was. The clients are borrowed and must outlive this.
  *
  * It also looks who else is in the group (kafka_options.member): a process that would
- * write a shard's figures to another place than the others do must not get one.
+ * write a shard's figures to another place than the others do must not get one. Nor
+ * does it join before tallyctl topics create has committed the group's first offsets.
  */
 #ifndef TALLY_ADAPTERS_KAFKA_CONTACT_H
 #define TALLY_ADAPTERS_KAFKA_CONTACT_H
@@ -23,7 +24,7 @@ struct kafka_contact;
 
 /* May this process be in the group? */
 enum kafka_place {
-	KAFKA_PLACE_UNKNOWN, /* or others keep their state elsewhere: wait */
+	KAFKA_PLACE_UNKNOWN, /* or others keep their state elsewhere, or it is too early: wait */
 	KAFKA_PLACE_FREE,    /* join it, then say kafka_contact_joined() */
 	KAFKA_PLACE_JOINED,
 	KAFKA_PLACE_TAKEN, /* there is one with an older store: leave it */
