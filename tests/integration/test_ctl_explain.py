@@ -23,7 +23,7 @@ from typing import Callable
 import ctl
 import ladder as ladders
 import oracle
-from rig import ROOT, Place, kafka, program
+from rig import ROOT, Place, kafka, offsets, program
 from rig.redis import Redis
 from rig.stage import Stage, main, must, seed
 from rig.workers import Fleet, Worker, is_stopped, tallyctl
@@ -33,6 +33,7 @@ RATE = 4000
 SAMPLES = 12
 OPEN_LONG = {"session.timeout.ms": "60000", "transaction.timeout.ms": "60000"}
 HELD_S = 4.0
+COMMIT_S = 1.0  # for a transaction of a process that runs
 ORDERS = 1500  # of the made-up company
 STEPS = "o-steps"
 DATA, NOT_FOUND, TRY_AGAIN, USAGE, REFUSED = 65, 66, 75, 64, 77
@@ -236,12 +237,12 @@ def must_wait_for_an_open_transaction(stage: Stage) -> None:
     work = ladders.Ladder(EVENTS // 2)
     place = ladders.prepare(stage, work)
     stuck = Worker("orders", 2, place, stage.logs, OPEN_LONG)
-    stuck.environment = {"TALLY_FAILPOINT": "P2:2:stop"}
+    stuck.environment = {"TALLY_FAILPOINT": "P2:0:stop"}
     try:
         with Fleet(place, stage.logs, settings=ladders.SOON):
             with ladders.Sending(place, work, RATE / 8) as sending:
                 stuck.start()
-                until(lambda: is_stopped(stuck), "it to be stopped in a transaction")
+                until(lambda: hides_records(stuck, place), "it to be stopped with records")
                 sending.finish()
             until(lambda: has_committed_its(place), "the other process to commit its part")
             asking = subprocess.Popen([program("tallyctl"), "verify", "--worker", "orders"],
@@ -249,13 +250,27 @@ def must_wait_for_an_open_transaction(stage: Stage) -> None:
                                       stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
             time.sleep(HELD_S)
             waits = asking.poll() is None
-            stuck.signal(signal.SIGCONT)
-            said = asking.communicate(timeout=ladders.SETTLE_S)[0]
+            until(lambda: stuck.signal(signal.SIGCONT) or asking.poll() is not None, "its end")
+            said = asking.communicate()[0]
             must(waits, f"it did not wait: {said}")
             must(asking.returncode == 0, f"status {asking.returncode}: {said}")
     finally:
         stuck.kill()
     stage.say("what lies behind an open transaction is waited for")
+
+
+def hides_records(stuck: Worker, place: Place) -> bool:
+    """It stops in each transaction, and one may be of offsets alone: from that it is let go on."""
+    if not is_stopped(stuck):
+        return False
+    topic = place.topic("credits")
+    credits = (place.brokers, topic, kafka.topics(place.brokers)[topic])
+    ends = offsets.ends(*credits)
+    time.sleep(COMMIT_S)
+    if any(stable < end for stable, end in zip(offsets.ends(*credits, stable=True), ends)):
+        return True
+    stuck.signal(signal.SIGCONT)
+    return False
 
 
 def has_committed_its(place: Place) -> bool:

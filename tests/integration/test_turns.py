@@ -50,6 +50,11 @@ def owners(place: Place) -> Counter[str]:
     return Counter(lead["payee_id"] for lead in leads if lead["state"] == "assigned")
 
 
+def turns_of(place: Place) -> dict[str, int]:
+    return {member["payee_id"]: member["turns"]
+            for member in read(place, "rota:web").get("members", [])}
+
+
 # contract: leads.loop
 def test() -> None:
     with Stage("turns") as stage:
@@ -64,13 +69,14 @@ def test() -> None:
             send(stage, place, range(LEADS // 2, LEADS))
             workers.append(Worker("scoreboard", 2, place, stage.logs, ctl.SOON).start())
             ctl.eventually(lambda: sum(owners(place).values()) == LEADS, "a lead has no owner")
+            # Answers are committed before the rota is written to Redis.
+            ctl.eventually(lambda: sum(turns_of(place).values()) >= LEADS, "a turn is missing")
         finally:
             for worker in workers:
                 worker.kill()
         fair = {member: LEADS // len(MEMBERS) for member in MEMBERS}
         must(owners(place) == fair, f"{owners(place)}")
-        members = read(place, "rota:web")["members"]
-        turns = {member["payee_id"]: member["turns"] for member in members}
+        turns = turns_of(place)
         must(turns == fair, f"{turns}")
         stage.say(f"{LEADS} leads, {turns}")
 

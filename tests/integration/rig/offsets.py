@@ -74,11 +74,12 @@ def fetch(brokers: str, group: str, topic: str, partitions: int) -> list[Committ
     return found
 
 
-def ends(brokers: str, topic: str, partitions: int) -> list[int]:
-    """The offset after each partition's last record."""
-    body = struct.pack(">ii", NO_REPLICA, 1) + text(topic) + struct.pack(">i", partitions)
+def ends(brokers: str, topic: str, partitions: int, stable: bool = False) -> list[int]:
+    """The offset after each partition's last record, or its last stable offset."""
+    body = struct.pack(">ibi", NO_REPLICA, stable, 1) + text(topic) + struct.pack(">i", partitions)
     body += b"".join(struct.pack(">iq", partition, LATEST) for partition in range(partitions))
-    answer = ask(brokers, LIST_OFFSETS, 1, body)
+    answer = ask(brokers, LIST_OFFSETS, 2, body)
+    answer.take("i")
     found = [-1] * partitions
     for _ in range(answer.take("i")):
         answer.text()
