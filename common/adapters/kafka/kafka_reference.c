@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Assign, consume until the end, close. Opening a consumer costs a few ms and is
+ * Open, consume until the end, close. Opening a consumer costs a few ms and is
  * rare (a start, a new pin), so nothing is kept between two readings.
  */
 #include "common/adapters/kafka/kafka_reference.h"
 
 #include <stdlib.h>
 
-#include "common/adapters/kafka/kafka_query.h"
 #include "common/adapters/lane.h"
 #include "common/adapters/system_clock.h"
 #include "common/base/log.h"
@@ -15,7 +14,7 @@
 #define BATCH_RECORDS 1000
 #define BATCH_BYTES 1048576
 #define POLL_MS 100
-#define START_MS 400     /* for the answer where the log starts */
+#define LEADER_MS 400
 #define SILENCE_MS 10000 /* no record and no end for so long: the cluster is away */
 
 struct read_job {
@@ -34,6 +33,8 @@ struct kafka_reference {
 struct reading {
 	struct kafka_reference *reader;
 	struct kafka_client client;
+	rd_kafka_topic_t *topic;
+	bool started;
 	uint64_t ticket;
 	int64_t next;
 	struct happening *batch; /* being filled, or NULL */
@@ -42,36 +43,45 @@ struct reading {
 	size_t bytes;
 };
 
+/* Without a group: it would cost a connection to a coordinator that is never asked. */
 static struct rc configure(const struct kafka_options *options, rd_kafka_conf_t *conf)
 {
 	static const struct kafka_property fixed[] = {
-		{ "enable.auto.commit", "false" },       { "enable.auto.offset.store", "false" },
-		{ "isolation.level", "read_committed" }, { "auto.offset.reset", "error" },
-		{ "enable.partition.eof", "true" },      { "queued.max.messages.kbytes", "4096" },
-		{ "fetch.queue.backoff.ms", "5" },       { "fetch.wait.max.ms", "20" },
+		{ "enable.auto.offset.store", "false" },
+		{ "isolation.level", "read_committed" },
+		{ "auto.offset.reset", "error" },
+		{ "enable.partition.eof", "true" },
+		{ "queued.max.messages.kbytes", "4096" },
+		{ "fetch.queue.backoff.ms", "5" },
+		{ "fetch.wait.max.ms", "20" },
 	};
 
-	TRY(kafka_query_configure(options, conf));
+	kafka_conf_ignore_errors(conf);
+	TRY(kafka_conf_put(conf, "enable.metrics.push", "false"));
+	TRY(kafka_conf_put_properties(conf, options));
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
 		TRY(kafka_conf_put(conf, fixed[i].name, fixed[i].value));
 	return OK;
 }
 
-/* librdkafka, too, can ask for the log's start, but waits 500 ms if it knows no leader yet. */
-static int64_t log_start(rd_kafka_t *rk, const char *topic)
+/* A fetcher that starts without a leader waits 500 ms, and a second more where its own question
+ * for one goes to a bootstrap server that librdkafka drops at that moment. */
+static struct rc learn_leader(struct reading *r)
 {
-	int64_t start, end;
+	const struct rd_kafka_metadata *metadata;
+	rd_kafka_resp_err_t error = RD_KAFKA_RESP_ERR_NO_ERROR;
 
-	return rd_kafka_query_watermark_offsets(rk, topic, 0, &start, &end, START_MS)
-	               ? RD_KAFKA_OFFSET_BEGINNING
-	               : start;
+	if (rd_kafka_metadata(r->client.rk, 0, r->topic, &metadata, LEADER_MS))
+		return OK; /* a slow link: the fetcher goes on asking */
+	if (metadata->topic_cnt == 1)
+		error = metadata->topics[0].err;
+	rd_kafka_metadata_destroy(metadata);
+	return kafka_fail(error, "reading the reference topic");
 }
 
 static struct rc open_at(struct reading *r, int64_t from)
 {
 	const struct kafka_options *options = r->reader->options;
-	rd_kafka_topic_partition_list_t *list;
-	rd_kafka_resp_err_t error;
 	rd_kafka_conf_t *conf;
 	struct rc rc;
 
@@ -84,13 +94,24 @@ static struct rc open_at(struct reading *r, int64_t from)
 		return rc;
 	}
 	TRY(kafka_client_open(&r->client, RD_KAFKA_CONSUMER, conf));
-	rd_kafka_poll_set_consumer(r->client.rk);
-	list = rd_kafka_topic_partition_list_new(1);
-	rd_kafka_topic_partition_list_add(list, options->reference_topic, 0)->offset =
-		from > 0 ? from : log_start(r->client.rk, options->reference_topic);
-	error = rd_kafka_assign(r->client.rk, list);
-	rd_kafka_topic_partition_list_destroy(list);
-	return kafka_fail(error, "reading the reference topic");
+	r->topic = rd_kafka_topic_new(r->client.rk, options->reference_topic, NULL);
+	if (!r->topic)
+		return kafka_fail(rd_kafka_last_error(), "reading the reference topic");
+	TRY(learn_leader(r));
+	if (rd_kafka_consume_start(r->topic, 0, from > 0 ? from : RD_KAFKA_OFFSET_BEGINNING) != 0)
+		return kafka_fail(rd_kafka_last_error(), "reading the reference topic");
+	r->started = true;
+	return OK;
+}
+
+static void close_reading(struct reading *r)
+{
+	happening_release(r->batch);
+	if (r->started)
+		rd_kafka_consume_stop(r->topic, 0);
+	if (r->topic)
+		rd_kafka_topic_destroy(r->topic);
+	kafka_client_close(&r->client);
 }
 
 static void batch_open(struct reading *r)
@@ -129,7 +150,7 @@ static struct rc read_to_end(struct reading *r)
 	int64_t heard_ms = system_now_ms();
 
 	while (!lane_stopping(&r->reader->lane)) {
-		rd_kafka_message_t *record = rd_kafka_consumer_poll(r->client.rk, POLL_MS);
+		rd_kafka_message_t *record = rd_kafka_consume(r->topic, 0, POLL_MS);
 		rd_kafka_resp_err_t error;
 		struct rc rc;
 
@@ -165,7 +186,6 @@ static void read_reference(struct kafka_reference *reader, const struct read_job
 
 	if (rc_ok(rc))
 		rc = read_to_end(&r);
-	happening_release(r.batch);
 	if (!rc_ok(rc)) {
 		struct happening *happening = happening_new(HAPPENED_REFERENCE, -1, job->ticket);
 
@@ -174,7 +194,7 @@ static void read_reference(struct kafka_reference *reader, const struct read_job
 		happening->reference.next = job->from;
 		inbox_put(reader->inbox, happening);
 	}
-	kafka_client_close(&r.client);
+	close_reading(&r);
 }
 
 static void serve(void *self, struct job *list)
