@@ -16,6 +16,8 @@ from . import Place, program
 WORKERS = ("orders", "commissions", "scoreboard", "alerts", "leads", "campaigns", "balances")
 TICK_S = 1.0 / os.sysconf("SC_CLK_TCK")
 PR_SET_PDEATHSIG = 1
+# With a preexec_fn Python forks, at a cost by its own size that a benchmark would count.
+DIE_WITH_PARENT = ("/usr/bin/setpriv", "--pdeathsig", "KILL")
 BEGUN = re.compile(r"ts=(\S+) .*event=shard_running .*partition=(\d+) ")
 
 
@@ -84,15 +86,15 @@ class Worker:
 
     def start(self) -> "Worker":
         name = f"tally-{self.name}"
-        words = [*self.under, str(self.programs / name) if self.programs else program(name)]
+        words = [] if self.outlive else [*DIE_WITH_PARENT]
+        words += [*self.under, str(self.programs / name) if self.programs else program(name)]
         for key, value in self.settings.items():
             words += ["--set", f"{key}={value}"]
         self.log.parent.mkdir(parents=True, exist_ok=True)
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
                 words, env={**self.place.environment(), **self.environment},
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=self.outlive,
-                preexec_fn=None if self.outlive else die_with_parent)
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=self.outlive)
         self.starts += 1
         return self
 
