@@ -50,6 +50,16 @@ def started_first(stage: Stage) -> None:
         company.must_go_on("started first")
 
 
+def reference_missing(stage: Stage) -> None:
+    """The reference data is read with the operator's properties, and a missing topic is named."""
+    company = Company(stage)
+    with company.fleet({"kafka.max.poll.interval.ms": "30000"}):
+        company.must_go_on("with a property")
+    offsets.delete_topics(company.place.brokers, [company.place.topic("reference")])
+    with company.fleet() as fleet:
+        Log(fleet.named("orders")[0]).must_say("reference_unread", "Unknown topic")
+
+
 def partitions_added(stage: Stage) -> None:
     """Another partition, added under the workers: it is not read, and after a restart none is."""
     company = Company(stage)
@@ -182,8 +192,8 @@ def redis_shared(stage: Stage) -> None:
 
 
 def test() -> None:
-    run_all("env-topics", (started_first, partitions_added, topic_made_anew, log_cut, newer_logic,
-                           output_refuses, redis_shared))
+    run_all("env-topics", (started_first, reference_missing, partitions_added, topic_made_anew,
+                           log_cut, newer_logic, output_refuses, redis_shared))
 
 
 if __name__ == "__main__":

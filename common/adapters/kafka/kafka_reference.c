@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "common/adapters/kafka/kafka_query.h"
 #include "common/adapters/lane.h"
 #include "common/adapters/system_clock.h"
 #include "common/base/log.h"
@@ -47,6 +48,7 @@ struct reading {
 static struct rc configure(const struct kafka_options *options, rd_kafka_conf_t *conf)
 {
 	static const struct kafka_property fixed[] = {
+		{ "group.id", "" },
 		{ "enable.auto.offset.store", "false" },
 		{ "isolation.level", "read_committed" },
 		{ "auto.offset.reset", "error" },
@@ -56,9 +58,7 @@ static struct rc configure(const struct kafka_options *options, rd_kafka_conf_t 
 		{ "fetch.wait.max.ms", "20" },
 	};
 
-	kafka_conf_ignore_errors(conf);
-	TRY(kafka_conf_put(conf, "enable.metrics.push", "false"));
-	TRY(kafka_conf_put_properties(conf, options));
+	TRY(kafka_query_configure(options, conf));
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
 		TRY(kafka_conf_put(conf, fixed[i].name, fixed[i].value));
 	return OK;
