@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any, Callable
 
 from rig.stage import must
-from rig.workers import die_with_parent
+from rig.workers import DIE_WITH_PARENT
 
 WAIT_S = 120.0  # on a busy machine
 GONE = ("stale element reference", "element not interactable", "element click intercepted",
@@ -79,8 +79,8 @@ class Browser:
         # Its profile and caches stay in the folder.
         environment = {**os.environ, "HOME": str(folder), "TMPDIR": str(folder), "LANG": "C.UTF-8",
                        "TZ": "Asia/Shanghai"}
-        self.process = subprocess.Popen([driver, "--port=0"], stdout=self.log, stderr=self.log,
-                                        env=environment, preexec_fn=die_with_parent)
+        self.process = subprocess.Popen([*DIE_WITH_PARENT, driver, "--port=0"], stdout=self.log,
+                                        stderr=self.log, env=environment)
         sandbox = ["--no-sandbox"] if os.geteuid() == 0 else []
         wanted = {"browserName": "chrome", "pageLoadStrategy": "none",
                   "timeouts": {"script": int(WAIT_S * 1000)},

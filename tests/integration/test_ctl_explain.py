@@ -250,7 +250,7 @@ def must_wait_for_an_open_transaction(stage: Stage) -> None:
                                       stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
             time.sleep(HELD_S)
             waits = asking.poll() is None
-            until(lambda: stuck.signal(signal.SIGCONT) or asking.poll() is not None, "its end")
+            until(lambda: has_ended(asking, stuck), "verify to end")
             said = asking.communicate()[0]
             must(waits, f"it did not wait: {said}")
             must(asking.returncode == 0, f"status {asking.returncode}: {said}")
@@ -271,6 +271,12 @@ def hides_records(stuck: Worker, place: Place) -> bool:
         return True
     stuck.signal(signal.SIGCONT)
     return False
+
+
+def has_ended(asking: subprocess.Popen[str], stuck: Worker) -> bool:
+    """Meanwhile the worker is let go on from each transaction."""
+    stuck.signal(signal.SIGCONT)
+    return asking.poll() is not None
 
 
 def has_committed_its(place: Place) -> bool:

@@ -15,7 +15,7 @@
 #define BATCH_RECORDS 1000
 #define BATCH_BYTES 1048576
 #define POLL_MS 100
-#define LEADER_MS 400
+#define LEADER_MS 400    /* for the answer who leads the partition */
 #define SILENCE_MS 10000 /* no record and no end for so long: the cluster is away */
 
 struct read_job {
@@ -64,8 +64,7 @@ static struct rc configure(const struct kafka_options *options, rd_kafka_conf_t 
 	return OK;
 }
 
-/* A fetcher that starts without a leader waits 500 ms, and a second more where its own question
- * for one goes to a bootstrap server that librdkafka drops at that moment. */
+/* A fetcher that starts without a leader waits 500 ms, now and then a second more. */
 static struct rc learn_leader(struct reading *r)
 {
 	const struct rd_kafka_metadata *metadata;

@@ -15,7 +15,7 @@ from typing import Any
 import yaml
 
 from . import ROOT, free_port
-from .workers import die_with_parent
+from .workers import DIE_WITH_PARENT
 
 DEPLOY = ROOT / "deploy" / "prometheus"
 TIMEOUT_S = 60
@@ -64,9 +64,9 @@ class Prometheus:
         self.url = f"http://{address}"
         with open(self.folder / "log", "wb") as log:
             self.process = subprocess.Popen(
-                [binary("prometheus"), f"--config.file={config}",
+                [*DIE_WITH_PARENT, binary("prometheus"), f"--config.file={config}",
                  f"--web.listen-address={address}", f"--storage.tsdb.path={self.folder}/data"],
-                stdout=log, stderr=log, preexec_fn=die_with_parent)
+                stdout=log, stderr=log)
         return self
 
     def __exit__(self, *_: object) -> None:

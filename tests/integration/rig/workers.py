@@ -2,7 +2,6 @@
 """The product's own processes: workers by name and number, and tallyctl."""
 from __future__ import annotations
 
-import ctypes
 import os
 import re
 import signal
@@ -15,15 +14,10 @@ from . import Place, program
 
 WORKERS = ("orders", "commissions", "scoreboard", "alerts", "leads", "campaigns", "balances")
 TICK_S = 1.0 / os.sysconf("SC_CLK_TCK")
-PR_SET_PDEATHSIG = 1
-# With a preexec_fn Python forks, at a cost by its own size that a benchmark would count.
+# Before a command: it does not outlive a test that was killed. With a preexec_fn Python would
+# fork, at a cost by its own size that a benchmark would count.
 DIE_WITH_PARENT = ("/usr/bin/setpriv", "--pdeathsig", "KILL")
 BEGUN = re.compile(r"ts=(\S+) .*event=shard_running .*partition=(\d+) ")
-
-
-def die_with_parent() -> None:
-    """Runs in the child: no worker outlives a test that was killed."""
-    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
 def cpu_s(pid: int | str) -> float:
