@@ -64,15 +64,15 @@ const struct log_event log_events[] = {
 	  "The process cannot use its Redis, or uses another than the rest of the consumer group: "
 	  "it leaves the group, so that others get its `shards`, and joins again when it can; "
 	  "`reason` says why." },
+	{ "offsets_awaited", LOG_WARN,
+	  "The input topic or the group's first offsets are missing; the process waits outside "
+	  "the group, so that tallyctl topics create can commit them." },
 	{ "option_unknown", LOG_WARN,
 	  "An environment variable looks like an option but is none and is ignored; `meant` is "
 	  "the nearest option. Correct or remove it." },
 	{ "other_store", LOG_WARN,
 	  "The process on `host` keeps this group's state in another Redis or under another "
 	  "redis.prefix; this one waits outside the group until that one has ended." },
-	{ "offsets_awaited", LOG_WARN,
-	  "The input topic or the group's first offsets are missing; the process waits outside "
-	  "the group, so that tallyctl topics create can commit them." },
 	{ "producer_failed", LOG_WARN,
 	  "The transactional producer could not be initialized; it is retried. See `error`." },
 	{ "redis_error", LOG_WARN,
