@@ -53,6 +53,10 @@ def findings(folder: Path) -> list[str]:
         said = sum("NOT RUN" in line for line in lines)
         if (lines[-1], said, status) != (last, left_out, int(" 0 failed" not in last)):
             found.append(f"{words}: status {status}, {said} left out, the end is {lines[-4:]}")
+    lines, _ = run(folder, {**GOOD, "test_slow": "2 the cause", "test_helm": "2 another"})
+    if lines[-5:-1] != ["== the end of make test-slow:", "the cause", "== the end of chart:",
+                        "another"]:
+        found.append(f"what failed is not said again: the end is {lines[-5:]}")
     started = time.monotonic()
     lines, status = run(folder, {**GOOD, "test": "hangs 7 passed, 0 failed", "CI_MINUTES": "0"})
     if lines[-1] != "7 passed, 1 failed" or not status or time.monotonic() - started > 20:
@@ -67,7 +71,7 @@ def main() -> int:
             path.write_text(text)
             path.chmod(0o755)
         found = findings(Path(name))
-    print("\n".join(found) or f"{len(CASES) + 1} runs of .ci/run end as they should")
+    print("\n".join(found) or f"{len(CASES) + 2} runs of .ci/run end as they should")
     return 1 if found else 0
 
 
