@@ -101,7 +101,8 @@ const struct option options[] = {
 	  "1000", "The same under load: fewer and larger writes." },
 	{ "txn.interval.min.ms", OPTION_DURATION, AT(txn_interval_min_ms), 0, 10000, NULL, "50",
 	  "Minimum interval between transactions, doubled under light load: a higher value saves "
-	  "CPU and log, and adds latency." },
+	  "CPU and log, and adds latency. The only process of a worker that reads an internal "
+	  "topic may be a fifth sooner, to catch up with the worker before it." },
 	{ "idle.check.ms", OPTION_DURATION, AT(idle_check_ms), 100, 60000, NULL, "1000",
 	  "Interval at which an idle shard checks that Redis still has its state." },
 	{ "batch.max.records", OPTION_INT, AT(batch_max_records), 1, LIMIT_BATCH_RECORDS, NULL,

@@ -7,6 +7,7 @@
 #define BUSY_RECORDS_A_MS 12 /* transactions wait for more above this rate of all processes */
 #define TELL_TRANSACTIONS 4  /* sums go with every fourth one or so */
 #define WORTH_RECORDS 50     /* so many are not put off under light load */
+#define CATCH_UP_PART 5      /* of txn_interval_min_ms */
 #define LULL_MS 200          /* without a record, then a rush is over */
 #define RUSH_MS 2000  /* after a busy transaction: records that come later are no part of it */
 #define SPREAD_MOST 4 /* times longer than txn_interval_max_ms */
@@ -68,9 +69,21 @@ static int64_t wait_ms(const struct pacing *p, const struct waiting *w)
 	return w->records >= WORTH_RECORDS ? 0 : o->txn_interval_light_ms;
 }
 
+/* Blocks come a transaction of their writer at a time. At the same interval their reader, once
+ * late, would stay late with all that follow; a shorter one lets it catch up, and it makes no more
+ * transactions than come. Those of several processes come at any time: nothing to catch up with. */
+static int64_t least_ms(const struct pacing *p, const struct waiting *w)
+{
+	int64_t usual_ms = p->options->txn_interval_min_ms;
+
+	if (!w->blocks || w->backlog || p->load || processes(w) > 1)
+		return usual_ms;
+	return usual_ms - usual_ms / CATCH_UP_PART;
+}
+
 int64_t pacing_next_ms(const struct pacing *p, const struct waiting *w)
 {
-	return later(p->paced_ms + wait_ms(p, w), p->begun_ms + p->options->txn_interval_min_ms);
+	return later(p->paced_ms + wait_ms(p, w), p->begun_ms + least_ms(p, w));
 }
 
 bool pacing_rush_is_over(const struct pacing *p, int64_t taken_ms, int64_t now_ms)

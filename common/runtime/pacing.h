@@ -16,6 +16,7 @@
 struct waiting {
 	unsigned records;    /* folded and not yet committed, of all shards */
 	bool outputs;        /* some that others wait for; sums rather go with such */
+	bool blocks;         /* they come from other workers */
 	bool backlog;        /* more is there to be taken */
 	bool at_once;        /* something stands still until it goes, or the process ends */
 	unsigned shards;     /* that the process has, of ... */

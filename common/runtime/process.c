@@ -619,6 +619,7 @@ static struct waiting waiting(const struct process *p)
 		.partitions = p->shard_setting.partitions,
 		.records = p->shard_setting.queued_records,
 		.outputs = has_outputs(p),
+		.blocks = p->worker->entries != NULL,
 		.backlog = in_backlog(p),
 		.at_once = p->shard_setting.draining || p->shard_setting.trying || any_stuck(p) ||
 		           p->shard_setting.lull || batches_are_full(p) || memory_is_short(p),

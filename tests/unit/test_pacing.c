@@ -50,6 +50,35 @@ static void what_others_wait_for_goes_at_once(void **state)
 	assert_int_equal(wait_ms(&full), options.txn_interval_min_ms);
 }
 
+/* How late a reader is in the end that was 45 ms late with the first of a hundred transactions. */
+static int64_t lateness_ms(const struct waiting *w)
+{
+	int64_t late_ms = 45;
+
+	begin(1, w);
+	pacing_begun(&pacing, w, w->records, NOW_MS + 1000 + late_ms);
+	for (int i = 1; i < 100; i++) {
+		int64_t came_ms = NOW_MS + 1000 + i * options.txn_interval_min_ms;
+		int64_t next_ms = pacing_next_ms(&pacing, w);
+
+		late_ms = next_ms > came_ms ? next_ms - came_ms : 0;
+		pacing_begun(&pacing, w, w->records, came_ms + late_ms);
+	}
+	return late_ms;
+}
+
+static void a_late_reader_of_blocks_catches_up(void **state)
+{
+	struct waiting w = { .records = 100, .outputs = true, .shards = 8, .partitions = 8 };
+
+	(void)state;
+	assert_int_equal(lateness_ms(&w), 45);
+	w.blocks = true;
+	assert_int_equal(lateness_ms(&w), 0);
+	w.shards = 3; /* more processes make no more transactions for it */
+	assert_int_equal(lateness_ms(&w), 45);
+}
+
 static int64_t backlog_ms(unsigned shards, unsigned partitions)
 {
 	const struct waiting w = {
@@ -163,6 +192,7 @@ static void small_is_what_all_partitions_write(void **state)
 static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(single_events_go_soon),
 	cmocka_unit_test(what_others_wait_for_goes_at_once),
+	cmocka_unit_test(a_late_reader_of_blocks_catches_up),
 	cmocka_unit_test(a_spread_backlog_has_no_more_transactions),
 	cmocka_unit_test(more_processes_make_no_more_transactions_for_figures),
 	cmocka_unit_test(outputs_wait_longer_where_each_process_has_a_high_rate),
