@@ -43,7 +43,7 @@ class Entrant:
 
 FIRST = Entrant("8 partitions", 8, 1)
 ENTRANTS = (FIRST, Entrant("2 partitions", 2, 1), Entrant("32 partitions", 32, 1),
-            Entrant("8 partitions, 3 processes each", 8, 3))
+            Entrant("64 partitions", 64, 1), Entrant("8 partitions, 3 processes each", 8, 3))
 ALONE = Entrant("Go program for this job alone", 8, 0)
 
 
