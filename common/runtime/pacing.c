@@ -70,8 +70,9 @@ static int64_t wait_ms(const struct pacing *p, const struct waiting *w)
 }
 
 /* Blocks come a transaction of their writer at a time. At the same interval their reader, once
- * late, would stay late with all that follow; a shorter one lets it catch up, and it makes no more
- * transactions than come. Those of several processes come at any time: nothing to catch up with. */
+ * late, would stay late with all that follow; a shorter one lets it catch up. Those of several
+ * writers come at any time, and it would only make more transactions. How many write is not known
+ * here: a worker with several processes is taken to have several before it. */
 static int64_t least_ms(const struct pacing *p, const struct waiting *w)
 {
 	int64_t usual_ms = p->options->txn_interval_min_ms;

@@ -79,6 +79,20 @@ static void a_late_reader_of_blocks_catches_up(void **state)
 	assert_int_equal(lateness_ms(&w), 45);
 }
 
+static void nobody_catches_up_in_a_backlog_or_at_a_high_rate(void **state)
+{
+	struct waiting w = { .records = 1, .blocks = true, .at_once = true };
+
+	(void)state;
+	begin(1, &w);
+	assert_true(wait_ms(&w) < options.txn_interval_min_ms);
+	begin(50000, &w);
+	assert_int_equal(wait_ms(&w), options.txn_interval_min_ms);
+	w.backlog = true;
+	begin(1, &w);
+	assert_int_equal(wait_ms(&w), options.txn_interval_min_ms);
+}
+
 static int64_t backlog_ms(unsigned shards, unsigned partitions)
 {
 	const struct waiting w = {
@@ -193,6 +207,7 @@ static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(single_events_go_soon),
 	cmocka_unit_test(what_others_wait_for_goes_at_once),
 	cmocka_unit_test(a_late_reader_of_blocks_catches_up),
+	cmocka_unit_test(nobody_catches_up_in_a_backlog_or_at_a_high_rate),
 	cmocka_unit_test(a_spread_backlog_has_no_more_transactions),
 	cmocka_unit_test(more_processes_make_no_more_transactions_for_figures),
 	cmocka_unit_test(outputs_wait_longer_where_each_process_has_a_high_rate),
