@@ -97,6 +97,9 @@ def must_refuse_to_run(run: Run, said: str) -> None:
         before = log.stat().st_size if log.exists() else 0
         ctl.eventually(lambda: said in log.read_text()[before:], f"no word of \"{said}\" in {log}")
         must("tallyctl repair" in log.read_text()[before:], "repair is not named")
+        # Each worker without offsets waits outside its group first, from its own start on.
+        ctl.eventually(lambda: "commissions: left alone" in tallyctl(
+            run.place, "repair", check=False).stdout, "commissions does not join")
         done = tallyctl(run.place, "repair", "--yes", check=False)
         must(done.returncode == REFUSED and "orders" in done.stderr and
              "orders: left alone" in done.stdout and "repaired" not in done.stdout,
