@@ -12,7 +12,7 @@
 
 #define CELL_ARENA 1024  /* of a document */
 #define BLOCK_STEP 64    /* bytes between the sizes of cells */
-#define SPARES_MOST 512  /* kept at once */
+#define SPARES_PART 16   /* of the limit, beside it: many shards keep no more than few */
 #define EVICT_LOOKS 1024 /* dirty cells that are looked at in vain before giving up for now */
 
 static bool cell_same(const void *item, const void *key)
@@ -53,13 +53,14 @@ static void put_spare(struct cache *cache, struct cell *cell)
 {
 	struct cell **spares = spares_of(cache, cell->block);
 
-	if (MEMORY_CHECKED || !spares || cache->spare_count == SPARES_MOST) {
+	if (MEMORY_CHECKED || !spares ||
+	    cache->spare_bytes + cell->counted > cache->limit / SPARES_PART) {
 		cell_free(cell);
 		return;
 	}
 	cell->older = *spares;
 	*spares = cell;
-	cache->spare_count++;
+	cache->spare_bytes += cell->counted;
 }
 
 /* All 0, but for memory that a cell of the same entity left. */
@@ -74,7 +75,7 @@ static struct cell *take_cell(struct cache *cache, const struct entity *entity, 
 		return cell;
 	}
 	*spares = cell->older;
-	cache->spare_count--;
+	cache->spare_bytes -= cell->counted;
 	if (cell->entity == entity)
 		arena_clear(&cell->memory);
 	else
@@ -94,7 +95,7 @@ static void free_spares(struct cache *cache)
 		}
 		cache->spares[i] = NULL;
 	}
-	cache->spare_count = 0;
+	cache->spare_bytes = 0;
 }
 
 /* ---- what was never there ------------------------------------------------------ */

@@ -51,7 +51,7 @@ struct cache {
 	int64_t flushed;                  /* R at the last eviction */
 	size_t vain;                      /* looks at dirty cells since R is there */
 	struct cell *spares[SPARE_SIZES]; /* evicted ones, by size, linked by `older` */
-	unsigned spare_count;
+	size_t spare_bytes;
 	uint64_t *seen; /* hashes of all entities named since it was empty; NULL: not known */
 	size_t seen_room, seen_count;
 };

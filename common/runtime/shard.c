@@ -195,6 +195,8 @@ static void flushed(struct shard *s, const struct happening *h, int64_t now_ms,
 		s->flushed = call->after;
 		if (released)
 			let_go(s, u);
+		else /* in a backlog of many shards its next chunk is a whole round away */
+			shard_evict_flushed(s);
 	} else if (s->state == SHARD_STOPPING) {
 		let_go(s, u);
 	} else {

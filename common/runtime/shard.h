@@ -167,6 +167,7 @@ struct shard {
 	struct trial trial;
 
 	struct chunk chunk;
+	int64_t latest_from;               /* position before the latest one that had records */
 	uint64_t load_ticket;              /* 0: no load or recall under way */
 	int64_t load_sent_ms, load_cursor; /* R when it was sent */
 	bool has_archived;                 /* entities, as far as it has met any */
@@ -262,6 +263,8 @@ void shard_claim_tick(struct shard *, int64_t now_ms, struct shard_update *);
 /* shard_fold.c */
 void shard_fold(struct shard *, int64_t now_ms, struct shard_update *);
 void shard_ask_load(struct shard *, int64_t now_ms, struct shard_update *);
+/* Flushed entities above its share of the cache leave it, unless a chunk points to them. */
+void shard_evict_flushed(struct shard *);
 
 /* shard_archive.c */
 void shard_fold_archived(struct shard *, struct batch *, const struct item *);

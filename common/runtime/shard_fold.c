@@ -371,6 +371,19 @@ static size_t cache_limit(const struct shard_setting *setting)
 	return setting->owned ? all / setting->owned : all;
 }
 
+static void evict(struct shard *s, int64_t up_to)
+{
+	s->cache.limit = cache_limit(s->setting);
+	cache_evict(&s->cache, MUTANT(evict_unflushed) ? INT64_MAX : up_to);
+}
+
+/* What the latest records changed stays: the next ones are likely to name it. */
+void shard_evict_flushed(struct shard *s)
+{
+	if (!s->chunk.busy)
+		evict(s, s->latest_from < s->input_cursor ? s->latest_from : s->input_cursor);
+}
+
 static void finish_chunk(struct shard *s, int64_t now_ms, struct shard_update *u)
 {
 	struct chunk *c = &s->chunk;
@@ -391,8 +404,7 @@ static void finish_chunk(struct shard *s, int64_t now_ms, struct shard_update *u
 	close_step(s, now_ms);
 	chunk_clear(c);
 	u->asks |= ASK_GIVE_BACK;
-	s->cache.limit = cache_limit(s->setting);
-	cache_evict(&s->cache, MUTANT(evict_unflushed) ? INT64_MAX : s->input_cursor);
+	evict(s, s->input_cursor);
 }
 
 /* The entities that the item's own ones name: are some of them still in Redis? */
@@ -471,5 +483,7 @@ bool shard_wants_records(const struct shard *s, int64_t *until)
 void shard_taken(struct shard *s, int64_t now_ms, struct shard_update *u)
 {
 	s->chunk.busy = true;
+	if (s->chunk.taken.count)
+		s->latest_from = s->standing.position;
 	shard_fold(s, now_ms, u);
 }

@@ -16,23 +16,22 @@ void sums_init(struct sums *s, unsigned target_count)
 	arena_init(&s->memory, SUMS_ARENA);
 }
 
+/* Nothing is kept for the next ones: of many shards only a few have sums at a time. */
 void sums_clear(struct sums *s)
 {
 	for (unsigned t = 0; s->lists && t < s->target_count; t++) {
-		table_clear(&s->lists[t].rows);
+		table_release(&s->lists[t].rows);
 		s->lists[t].first = NULL;
 		s->lists[t].last = &s->lists[t].first;
 	}
-	arena_clear(&s->memory);
+	arena_release(&s->memory);
 	s->count = 0;
 }
 
 void sums_release(struct sums *s)
 {
-	for (unsigned t = 0; s->lists && t < s->target_count; t++)
-		table_release(&s->lists[t].rows);
+	sums_clear(s);
 	free(s->lists);
-	arena_release(&s->memory);
 	sums_init(s, s->target_count);
 }
 
