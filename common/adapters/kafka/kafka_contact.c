@@ -13,6 +13,7 @@
 #include "common/adapters/kafka/kafka_query.h"
 #include "common/adapters/lane.h"
 #include "common/adapters/system_clock.h"
+#include "common/base/hash.h"
 #include "common/base/log.h"
 #include "common/base/memory.h"
 #include "common/base/must.h"
@@ -43,6 +44,7 @@ struct kafka_contact {
 	unsigned unanswered;                    /* looks in a row at which nobody got an answer */
 	char found[CONTACT_TROUBLE_BYTES];      /* at the look under way */
 	unsigned elsewhere;                     /* looks in a row that found others elsewhere */
+	uint64_t agreed;                        /* generation_mark() at the last that found none */
 	unsigned uncreated;                     /* looks that found no committed offset */
 	int64_t offsets_due_ms;                 /* so long those are waited for */
 	_Atomic enum kafka_place place;
@@ -184,15 +186,36 @@ static void say_elsewhere(struct kafka_contact *c, const struct group_member *ot
 		         LOG_STR("host", other->host), LOG_END);
 }
 
+/* Of our member id and the group's generation, which changes with its members; 0: not a member. */
+static uint64_t generation_mark(const struct kafka_contact *c)
+{
+	rd_kafka_consumer_group_metadata_t *group =
+		rd_kafka_consumer_group_metadata(c->contacts[CONTACT_CONSUMER].rk);
+	int32_t generation;
+	uint64_t mark = 0;
+
+	if (!group)
+		return 0;
+	generation = rd_kafka_consumer_group_metadata_generation_id(group);
+	if (generation >= 0)
+		mark = hash64_with((uint64_t)generation,
+		                   str_from_c(rd_kafka_consumer_group_metadata_member_id(group)));
+	rd_kafka_consumer_group_metadata_destroy(group);
+	return mark;
+}
+
 /* Where the group cannot be read it cannot be joined either. */
 static void look_at_group(struct kafka_contact *c)
 {
+	uint64_t generation = generation_mark(c);
 	struct group_member *members;
 	const struct group_member *other = NULL;
 	struct arena memory;
 	unsigned count;
 	struct rc rc;
 
+	if (generation && generation == c->agreed)
+		return;
 	arena_init(&memory, 4096);
 	rc = kafka_query_members(c->contacts[CONTACT_CURSOR].rk, c->options->group, &memory,
 	                         &members, &count);
@@ -203,6 +226,7 @@ static void look_at_group(struct kafka_contact *c)
 		say_elsewhere(c, other);
 	else if (rc_ok(rc))
 		c->elsewhere = 0;
+	c->agreed = rc_ok(rc) && !other ? generation : 0;
 	if (other && atomic_load(&c->place) == KAFKA_PLACE_JOINED)
 		atomic_store(&c->place, KAFKA_PLACE_TAKEN);
 	else if (!other && rc_ok(rc) && atomic_load(&c->place) == KAFKA_PLACE_UNKNOWN &&

@@ -9,9 +9,9 @@
  * while a fresh one does, is told the addresses from the configuration again; it goes on
  * from where it was. The clients are borrowed and must outlive this.
  *
- * It also looks who else is in the group (kafka_options.member): a process that would
- * write a shard's figures to another place than the others do must not get one. Nor
- * does it join before tallyctl topics create has committed the group's first offsets.
+ * It also looks who else is in the group (kafka_options.member), before it joins and after each
+ * rebalance: a process that would write a shard's figures to another place than the others do must
+ * not get one. Nor does it join before tallyctl topics create has committed the first offsets.
  */
 #ifndef TALLY_ADAPTERS_KAFKA_CONTACT_H
 #define TALLY_ADAPTERS_KAFKA_CONTACT_H
