@@ -52,7 +52,7 @@
 #define LIMIT_FLUSH_PAIRS 65536     /* values of flushes; Redis takes 8192 in 5 ms [shared] */
 #define LIMIT_GATHER_BYTES 16777216 /* of the batches that wait for a flush [shared] [part] */
 #define LIMIT_SUM_ROWS 32768        /* added up: then they go out [shared] */
-#define LIMIT_QUEUE_RECORDS 131072  /* records folded, waiting for a transaction, all shards */
+#define LIMIT_QUEUE_RECORDS 524288  /* records folded, waiting for a transaction, all shards */
 #define LIMIT_CACHE_BYTES 50331648  /* entities in memory; clean ones leave above [part] */
 #define LIMIT_SEEN_ENTITIES 1048576 /* of one shard, 16 bytes each: then absence is asked for */
 #define LIMIT_UNFLUSHED_BYTES 33554432    /* of all sealed batches: nothing more is taken [part] */

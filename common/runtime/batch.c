@@ -7,6 +7,7 @@
 #include "common/base/limits.h"
 #include "common/base/memory.h"
 #include "common/base/must.h"
+#include "common/runtime/backlog.h"
 #include "common/runtime/expiry.h"
 
 #define BATCH_ARENA (64 * 1024)
@@ -230,8 +231,12 @@ static void close_block(struct batch *b, unsigned t, int32_t partition, struct b
 		.partition = partition,
 		.value = arena_str(&b->outputs, buf_str(&block->entries)),
 	};
-	struct header named = header("tw-entry", str_from_c(b->setting->targets[t].output->type));
-	add_outgoing(b, &out, "application/json", place_text(b, offset), &named, 1);
+	struct header extra[] = {
+		header("tw-entry", str_from_c(b->setting->targets[t].output->type)),
+		header(BACKLOG_HEADER, STR("1")),
+	};
+	add_outgoing(b, &out, "application/json", place_text(b, offset), extra,
+	             b->of_backlog ? 2 : 1);
 	buf_release(&block->entries);
 	block->count = 0;
 }

@@ -74,7 +74,8 @@ struct batch {
 	int32_t partition;
 	uint32_t epoch;
 	bool suppressed, sealed, carried;
-	int64_t from; /* position before */
+	bool of_backlog; /* all that its blocks come of (backlog.h) */
+	int64_t from;    /* position before */
 	struct standing after;
 	struct sums *sums; /* the shard's */
 	int64_t told;      /* set with the seal: the sums of all events below are out with it */

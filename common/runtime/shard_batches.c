@@ -18,6 +18,7 @@ struct batch *shard_open_batch(struct shard *s, int64_t now_ms)
 			s->output_number,
 			s->standing.position < s->output_cursor && !MUTANT(no_suppression), now_ms);
 		s->open->sums = &s->sums;
+		s->open->of_backlog = s->awaited <= s->sums.told;
 	}
 	return s->open;
 }
@@ -69,6 +70,11 @@ bool shard_seal_open(struct shard *s, int64_t now_ms)
 	s->open = NULL;
 	s->ready = b;
 	return true;
+}
+
+bool shard_is_awaited(const struct shard *s)
+{
+	return s->awaited > 0 && s->awaited > s->input_cursor;
 }
 
 static bool batch_has_outputs(const struct batch *b)

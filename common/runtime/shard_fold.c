@@ -11,6 +11,7 @@
 #include "common/base/limits.h"
 #include "common/base/log.h"
 #include "common/base/must.h"
+#include "common/runtime/backlog.h"
 #include "common/runtime/mutant.h"
 #include "common/runtime/shard.h"
 #include "events.h"
@@ -482,8 +483,15 @@ bool shard_wants_records(const struct shard *s, int64_t *until)
 
 void shard_taken(struct shard *s, int64_t now_ms, struct shard_update *u)
 {
+	const struct taken *taken = &s->chunk.taken;
+
 	s->chunk.busy = true;
-	if (s->chunk.taken.count)
+	if (taken->count)
 		s->latest_from = s->standing.position;
+	if (!backlog_has(taken, s->partitions)) {
+		s->awaited = taken->messages[taken->count - 1].offset + 1;
+		if (s->open)
+			s->open->of_backlog = false;
+	}
 	shard_fold(s, now_ms, u);
 }

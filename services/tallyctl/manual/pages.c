@@ -15,6 +15,7 @@
 #include "common/host/config_print.h"
 #include "common/host/log_events.h"
 #include "common/host/metrics.h"
+#include "common/runtime/backlog.h"
 #include "common/runtime/worker.h"
 #include "events.h"
 #include "services/tallyctl/topics/topic_check.h"
@@ -95,7 +96,7 @@ static const char *const advice[REASON_COUNT] = {
 	[REASON_BAD_FIELD] = "Correct the field as its schema says.",
 	[REASON_BAD_MONEY] = "Send integers in minor units: 9950, not 99.5 or \"9950\".",
 	[REASON_BAD_SPLITS] = "Name each payee once, in overlays once in each role, with a weight; "
-	                      "or leave the list out.",
+			      "or leave the list out.",
 	[REASON_LINES_DO_NOT_SUM] = "Leave the lines out, or let them add up to the amount.",
 	[REASON_WRONG_KEY] =
 		"Use the id that is the topic's key, such as order_id, as the message key, and as "
@@ -342,6 +343,9 @@ static const struct {
 	  "Output number: counts everything that a shard of the producing worker sends, without "
 	  "gaps." },
 	{ "tw-entry", "blocks", "Kind of its entries. Absent in logs of format 1." },
+	{ BACKLOG_HEADER, "blocks",
+	  "`1`: all its entries come of a backlog, so their reader commits less often. It changes "
+	  "no result." },
 	{ "traceparent", "public events, dead letters",
 	  "W3C Trace Context. Of an event: that of its cause, where it has one: the CloudEvents "
 	  "attribute, or else the header. Of a dead letter: as it came." },
