@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import signal
 import sys
+import time
 from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -28,6 +29,7 @@ from proxy import Proxy  # noqa: E402
 REFUSED = 77
 SESSION_MS = 6000  # the brokers' least; without Redis for three of them a process leaves
 AWAY_LINES_MOST = 50  # in that time, by three connections
+LOOK_S = 6  # a little more than between two looks at the brokers
 SETTINGS = {**ctl.SOON, "session.timeout.ms": str(SESSION_MS)}
 
 
@@ -108,6 +110,28 @@ def must_not_write_elsewhere(stage: Stage, place: Place, first: Worker) -> None:
     stage.say("a process that writes elsewhere holds no shard")
 
 
+def must_read_the_group_after_a_rebalance(stage: Stage, place: Place, first: Worker) -> None:
+    """And only then."""
+    member = Worker("orders", 4, place, stage.logs,
+                    {**SETTINGS, "kafka.debug": "protocol", "log.level": "debug"}).start()
+
+    def reads() -> int:
+        return member.log.read_text().count("Sent DescribeGroupsRequest")
+
+    def rests() -> bool:
+        before = reads()
+        time.sleep(LOOK_S)
+        return reads() == before
+
+    until_shards(first, ctl.PARTITIONS // 2, "with a second member")
+    ctl.eventually(rests, "it reads a group that has not changed")
+    rested = reads()
+    must(first.drain() == 0, "it does not drain")
+    ctl.eventually(lambda: reads() > rested, "it does not read the group that has changed")
+    must(member.drain() == 0, "it does not drain")
+    until_shards(begin(first), ctl.PARTITIONS, "alone again")
+
+
 def must_outlive_a_terminal(first: Worker) -> None:
     """Under nohup the worker ignores SIGHUP, as any program does."""
     first.under = ["nohup"]
@@ -129,6 +153,7 @@ def test() -> None:
         first = worker(stage, place, 1)
         until_shards(first, ctl.PARTITIONS, "alone")
         must_join_with_redis_only(stage, place, first)
+        must_read_the_group_after_a_rebalance(stage, place, first)
         must_not_write_elsewhere(stage, place, first)
         must_outlive_a_terminal(first)
         must_miss_a_topic(place, first)

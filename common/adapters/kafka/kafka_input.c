@@ -91,8 +91,8 @@ struct rc kafka_input_configure(const struct kafka_options *options, rd_kafka_co
 	TRY(kafka_conf_put_int(conf, "heartbeat.interval.ms", heartbeat_ms(options)));
 	TRY(kafka_conf_put_int(conf, "max.poll.interval.ms", poll_interval_ms(options)));
 	TRY(kafka_conf_put_int(conf, "fetch.wait.max.ms", options->fetch_wait_ms));
-	/* Of idle.patch, heartbeat.patch and wakeups.patch in deploy/setup/librdkafka; a library without
-	 * them only fetches and wakes more often, and hands partitions over later. */
+	/* Of idle.patch, heartbeat.patch and wakeups.patch in deploy/setup/librdkafka; a library
+	 * without them only fetches and wakes more often, and hands partitions over later. */
 	(void)rd_kafka_conf_set(conf, "fetch.queue.recheck.ms", QUEUE_RECHECK_MS, NULL, 0);
 	(void)rd_kafka_conf_set(conf, "fetch.wait.idle.ms", FETCH_WAIT_IDLE_MS, NULL, 0);
 	(void)rd_kafka_conf_set(conf, "heartbeat.interval.min.ms", HEARTBEAT_MS_LEAST, NULL, 0);
