@@ -123,7 +123,7 @@ def must_read_the_group_after_a_rebalance(stage: Stage, place: Place, first: Wor
         time.sleep(LOOK_S)
         return reads() == before
 
-    until_shards(first, ctl.PARTITIONS // 2, "with a second member")
+    until_shards(first, ctl.PARTITIONS - 1, "with a second member")
     ctl.eventually(rests, "it reads a group that has not changed")
     rested = reads()
     must(first.drain() == 0, "it does not drain")
