@@ -13,6 +13,7 @@ from __future__ import annotations
 import base64
 import io
 import json
+import time
 import zipfile
 from datetime import datetime, timedelta, timezone
 from typing import Any
@@ -28,6 +29,10 @@ from test_dashboard import TOKEN, Dashboard, until
 from test_dashboard_browser import Reader, folders, money
 from test_dashboard_redrive import Operator
 
+# A day that begins while the test runs makes one more order overdue, so it waits for that day.
+DAY_S, TEST_S = 86400, 180
+if (left_s := DAY_S - time.time() % DAY_S) < TEST_S:
+    time.sleep(left_s + 1)
 NOW = datetime.now(timezone.utc)
 MONTH = f"{NOW:%Y-%m}"
 LAST = NOW.replace(day=1) - timedelta(1)
