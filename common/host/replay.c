@@ -10,6 +10,7 @@
 
 #include "common/base/memory.h"
 #include "common/base/must.h"
+#include "common/runtime/dispatch.h"
 
 struct replay {
 	const struct worker *worker;
@@ -159,7 +160,9 @@ void replay_settle(struct replay *r, int32_t partition, bool all)
 	struct batch *b;
 
 	while ((all || s->ready) && (b = shard_next_batch(s, true, 0)) != NULL) {
+		dispatch(&b, 1);
 		hand_out(r, b);
+		s->metadata.output_number = b->k.output_number;
 		s->carried = NULL;
 		r->setting.queued_records -= b->records;
 		batch_free(b);

@@ -8,22 +8,33 @@
 #include "common/base/memory.h"
 #include "common/base/must.h"
 #include "common/runtime/backlog.h"
+#include "common/runtime/dispatch.h"
 #include "common/runtime/expiry.h"
 
 #define BATCH_ARENA (64 * 1024)
 #define FOLD_ARENA (16 * 1024)
+#define ATTEMPT_ARENA 4096
 #define ENTITY_WEIGHT 4 /* values: figures write so many, about, and a document is as large */
 #define FETCH_AHEAD 2   /* entities */
+#define NUMBER_HEADER "tw-seq"
 
-/* It grows on the heap: in an arena all its earlier sizes would stay, twice as much again. */
+/* An entry as text. */
+struct piece {
+	struct piece *earlier;
+	size_t len;
+	char text[];
+};
+
+/* In pieces: with many partitions there are thousands of small blocks, and a buffer for each would
+ * keep malloc busy. */
 struct batch_block {
-	struct buf entries;
+	struct piece *last;
+	size_t len; /* with what stands before each piece */
 	unsigned count;
 };
 
 struct batch *batch_new(const struct batch_setting *setting, int32_t partition, uint32_t epoch,
-                        const struct standing *before, uint64_t output_number, bool suppressed,
-                        int64_t now_ms)
+                        const struct standing *before, bool suppressed, int64_t now_ms)
 {
 	struct batch *b = memory_new(sizeof(*b));
 	b->setting = setting;
@@ -31,12 +42,14 @@ struct batch *batch_new(const struct batch_setting *setting, int32_t partition, 
 	b->epoch = epoch;
 	b->from = before->position;
 	b->after = *before;
-	b->output_number = output_number;
 	b->suppressed = suppressed;
 	b->opened_ms = now_ms;
 	arena_init(&b->memory, BATCH_ARENA);
 	arena_init(&b->outputs, BATCH_ARENA);
+	arena_init(&b->pieces, BATCH_ARENA);
+	arena_init(&b->attempt, ATTEMPT_ARENA);
 	arena_init(&b->fold_memory, FOLD_ARENA);
+	sums_init(&b->rows, setting->target_count);
 	buf_init(&b->scratch, NULL);
 	b->last_entry = &b->entries;
 	return b;
@@ -49,7 +62,8 @@ static size_t write_bytes(const struct batch *b)
 
 size_t batch_bytes(const struct batch *b)
 {
-	return write_bytes(b) + b->outputs.total + b->block_bytes;
+	return write_bytes(b) + b->outputs.total + b->pieces.total + b->rows.memory.total +
+	       b->attempt.total;
 }
 
 size_t batch_flush_bytes(const struct batch *b)
@@ -66,10 +80,8 @@ static void count_bytes(struct batch *b)
 
 static void release_gathering(struct batch *b)
 {
-	for (unsigned t = 0; b->blocks && t < b->setting->target_count; t++)
-		for (int32_t p = 0; b->blocks[t] && p < b->setting->targets[t].partitions; p++)
-			buf_release(&b->blocks[t][p].entries);
 	b->blocks = NULL;
+	arena_release(&b->pieces);
 	arena_release(&b->fold_memory);
 	buf_release(&b->scratch);
 	free(b->changed);
@@ -83,6 +95,8 @@ void batch_drop_outputs(struct batch *b)
 	b->outgoing = NULL;
 	b->outgoing_count = b->outgoing_room = 0;
 	arena_release(&b->outputs);
+	arena_release(&b->attempt);
+	sums_release(&b->rows);
 	count_bytes(b);
 }
 
@@ -125,27 +139,32 @@ static struct str number_text(struct arena *arena, int64_t number)
 	return arena_str(arena, str_of(text, i64_to_text(number, text)));
 }
 
-static struct str place_text(struct batch *b, int64_t offset)
+static struct arena *output_memory(struct batch *b)
 {
-	b->scratch.len = 0;
-	buf_put(&b->scratch, b->setting->topic);
-	buf_put_char(&b->scratch, '/');
-	buf_put_i64(&b->scratch, b->partition);
-	buf_put_char(&b->scratch, '/');
-	buf_put_i64(&b->scratch, offset);
-	return arena_str(&b->outputs, buf_str(&b->scratch));
+	return b->sealed ? &b->attempt : &b->outputs;
 }
 
-/* Numbers the output and puts it at the end; `extra` headers come after ours. */
+static struct str place_text(struct batch *b, int64_t offset)
+{
+	char partition[20], at[20];
+	struct str parts[] = { b->setting->topic, STR("/"),
+		               str_of(partition, i64_to_text(b->partition, partition)), STR("/"),
+		               str_of(at, i64_to_text(offset, at)) };
+
+	return arena_join(output_memory(b), parts, sizeof(parts) / sizeof(parts[0]));
+}
+
+/* Puts the output at the end, without its number yet; `extra` headers come after ours. */
 static void add_outgoing(struct batch *b, const struct outgoing *out, const char *content_type,
                          struct str source_place, const struct header *extra, unsigned extra_count)
 {
-	struct header *headers = arena_alloc(&b->outputs, (3 + extra_count) * sizeof(*headers));
+	struct header *headers =
+		arena_alloc(output_memory(b), (3 + extra_count) * sizeof(*headers));
 	unsigned n = 0;
 	if (content_type)
 		headers[n++] = header("content-type", str_from_c(content_type));
 	headers[n++] = header("tw-src", source_place);
-	headers[n++] = header("tw-seq", number_text(&b->outputs, (int64_t)++b->output_number));
+	headers[n++] = header(NUMBER_HEADER, str_of(NULL, 0));
 	for (unsigned i = 0; i < extra_count; i++)
 		headers[n++] = extra[i];
 	b->outgoing = memory_room(b->outgoing, b->outgoing_count, &b->outgoing_room,
@@ -219,39 +238,49 @@ void effects_emit(struct effects *e, const struct output *output, const struct e
 
 /* ---- internal blocks ----------------------------------------------------- */
 
+static void add_block(struct batch *b, unsigned t, int32_t partition, struct str text,
+                      int64_t offset, const struct block_origin *origin)
+{
+	const struct target *target = &b->setting->targets[t];
+	struct outgoing out = {
+		.topic = target->topic,
+		.partition = partition,
+		.value = text,
+	};
+	struct header extra[3] = { header("tw-entry", str_from_c(target->output->type)) };
+	unsigned n = 1;
+	if (origin->of_backlog)
+		extra[n++] = header(BACKLOG_HEADER, STR("1"));
+	if (origin->shards.ptr)
+		extra[n++] = header(SUMMED_HEADER, arena_str(output_memory(b), origin->shards));
+	add_outgoing(b, &out, "application/json", place_text(b, offset), extra, n);
+}
+
 static void close_block(struct batch *b, unsigned t, int32_t partition, struct batch_block *block,
                         int64_t offset)
 {
 	if (block->count == 0)
 		return;
-	b->block_bytes -= block->entries.len;
-	buf_put_char(&block->entries, ']');
-	struct outgoing out = {
-		.topic = b->setting->targets[t].topic,
-		.partition = partition,
-		.value = arena_str(&b->outputs, buf_str(&block->entries)),
-	};
-	struct header extra[] = {
-		header("tw-entry", str_from_c(b->setting->targets[t].output->type)),
-		header(BACKLOG_HEADER, STR("1")),
-	};
-	add_outgoing(b, &out, "application/json", place_text(b, offset), extra,
-	             b->of_backlog ? 2 : 1);
-	buf_release(&block->entries);
-	block->count = 0;
+	char *text = arena_alloc(&b->outputs, block->len + 1), *at = text + block->len;
+	*at = ']';
+	for (const struct piece *piece = block->last; piece; piece = piece->earlier) {
+		at -= piece->len;
+		memcpy(at, piece->text, piece->len);
+		*--at = piece->earlier ? ',' : '[';
+	}
+	add_block(b, t, partition, str_of(text, block->len + 1), offset,
+	          &(struct block_origin){ .of_backlog = b->of_backlog });
+	*block = (struct batch_block){ 0 };
 }
 
 static struct batch_block *block_at(struct batch *b, unsigned t, int32_t partition)
 {
 	size_t partitions = (size_t)b->setting->targets[t].partitions;
 	if (!b->blocks)
-		b->blocks = arena_zalloc(&b->outputs,
+		b->blocks = arena_zalloc(&b->pieces,
 		                         b->setting->target_count * sizeof(struct batch_block *));
-	if (!b->blocks[t]) {
-		b->blocks[t] = arena_zalloc(&b->outputs, partitions * sizeof(**b->blocks));
-		for (size_t i = 0; i < partitions; i++)
-			buf_init(&b->blocks[t][i].entries, NULL);
-	}
+	if (!b->blocks[t])
+		b->blocks[t] = arena_zalloc(&b->pieces, partitions * sizeof(**b->blocks));
 	return &b->blocks[t][partition];
 }
 
@@ -275,12 +304,16 @@ static void add_entry(struct batch *b, unsigned t, int32_t partition, const void
 		return;
 	}
 	struct batch_block *block = block_at(b, t, partition);
-	if (block->entries.len > LIMIT_BLOCK_BYTES || block->count == LIMIT_BLOCK_ENTRIES)
+	if (block->len > LIMIT_BLOCK_BYTES || block->count == LIMIT_BLOCK_ENTRIES)
 		close_block(b, t, partition, block, offset);
-	size_t before = block->entries.len;
-	buf_put_char(&block->entries, block->count++ ? ',' : '[');
-	record_encode(output->data, entry, &block->entries);
-	b->block_bytes += block->entries.len - before;
+	b->scratch.len = 0;
+	record_encode(output->data, entry, &b->scratch);
+	struct piece *piece = arena_alloc(&b->pieces, sizeof(*piece) + b->scratch.len);
+	*piece = (struct piece){ .earlier = block->last, .len = b->scratch.len };
+	memcpy(piece->text, b->scratch.ptr, piece->len);
+	block->last = piece;
+	block->len += 1 + piece->len;
+	block->count++;
 }
 
 void effects_entry(struct effects *e, const struct output *output, struct str key,
@@ -552,17 +585,20 @@ void batch_tell(struct batch *b)
 {
 	struct sums *s = b->sums;
 	must(!b->sealed && !b->suppressed);
-	for (unsigned t = 0; s->lists && t < s->target_count; t++) {
-		for (struct sum_row *row = s->lists[t].first; row; row = row->next)
-			add_entry(b, t, row->partition, row->row, b->after.position - 1);
+	if (!b->setting->entries_stay) {
+		sums_move(s, &b->rows);
+		return;
 	}
+	for (unsigned t = 0; t < s->target_count; t++)
+		for (const struct sum_row *row = sums_first(s, t); row; row = row->next)
+			keep_entry(b, b->setting->targets[t].output, row->row,
+			           b->after.position - 1);
 	sums_clear(s);
 }
 
 void batch_seal(struct batch *b)
 {
 	must(!b->sealed);
-	b->sealed = true;
 	int64_t last = b->after.position - 1;
 	for (unsigned t = 0; b->blocks && t < b->setting->target_count; t++) {
 		for (int32_t p = 0; b->blocks[t] && p < b->setting->targets[t].partitions; p++)
@@ -577,5 +613,40 @@ void batch_seal(struct batch *b)
 		write_entity(b, b->changed[i]);
 	}
 	release_gathering(b);
+	b->sealed = true;
+	b->sealed_count = b->outgoing_count;
+	count_bytes(b);
+}
+
+/* ---- with a transaction -------------------------------------------------- */
+
+void batch_recall(struct batch *b)
+{
+	must(b->sealed);
+	b->outgoing_count = b->sealed_count;
+	arena_release(&b->attempt);
+}
+
+void batch_send_sums(struct batch *b, unsigned target, int32_t partition, struct str block,
+                     const struct block_origin *origin)
+{
+	add_block(b, target, partition, arena_str(&b->attempt, block), b->after.position - 1,
+	          origin);
+}
+
+void batch_number(struct batch *b)
+{
+	char text[LIMIT_METADATA_BYTES];
+
+	b->k.output_number = b->number_before;
+	for (unsigned i = 0; i < b->outgoing_count; i++) {
+		/* They are the batch's own, and ours come first. */
+		struct header *number = (struct header *)(uintptr_t)b->outgoing[i].headers;
+
+		while (!str_eq(number->name, STR(NUMBER_HEADER)))
+			number++;
+		number->value = number_text(&b->attempt, (int64_t)++b->k.output_number);
+	}
+	b->metadata = arena_str(&b->attempt, str_of(text, cursor_metadata_format(&b->k, text)));
 	count_bytes(b);
 }

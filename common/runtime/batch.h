@@ -2,17 +2,18 @@
 /*
  * What a run of records of one shard brought about: outputs and writes.
  *
- * A batch is open while events are folded into it, then sealed: rows are added
- * up and encoded, changed entities are encoded as they stand, nothing in it
- * points into the cache or the messages any more. Its outputs go in one
- * transaction, then its writes in one flush, then it is freed. Below K a batch is
- * `suppressed`: its outputs are dropped as they come, its writes are kept.
+ * A batch is open while events are folded into it, then sealed: changed entities are
+ * encoded as they stand, nothing in it points into the cache or the messages any more.
+ * Its outputs go in one transaction (dispatch.h), then its writes in one flush, then it is
+ * freed. Below K a batch is `suppressed`: its outputs are dropped as they come, its writes
+ * are kept.
  * Owner: the shard, or the publisher or flush that carries it.
  */
 #ifndef TALLY_RUNTIME_BATCH_H
 #define TALLY_RUNTIME_BATCH_H
 
 #include "common/runtime/cache.h"
+#include "common/runtime/cursor.h"
 #include "common/runtime/ports.h"
 #include "common/runtime/sums.h"
 #include "common/runtime/worker.h"
@@ -78,34 +79,37 @@ struct batch {
 	int64_t from;    /* position before */
 	struct standing after;
 	struct sums *sums; /* the shard's */
+	struct sums rows;  /* those of them that it tells */
 	int64_t told;      /* set with the seal: the sums of all events below are out with it */
-	uint64_t output_number;   /* tw-seq of its last output (or of the last before it) */
+	uint64_t number_before;   /* tw-seq of the last output before it; set when its turn comes */
 	int64_t opened_ms;        /* monotonic */
 	unsigned records;         /* events and entries folded into it */
 	unsigned pairs;           /* its writes, in values */
 	unsigned weight;          /* what its changed entities will write, about */
 	size_t document_bytes;    /* cells of changed ones: the cache keeps them until the flush */
 	struct arena outputs;     /* what the transaction needs */
+	struct arena attempt;     /* ... and only this one: blocks of sums, numbers, metadata */
 	struct arena memory;      /* what the flush needs: writes */
 	size_t counted;           /* bytes of it in setting->held_bytes */
 	struct arena fold_memory; /* effects_arena(): cleared after each event */
 	struct buf scratch;
 	struct outgoing *outgoing;
 	unsigned outgoing_count, outgoing_room;
+	unsigned sealed_count; /* of outgoing; blocks of sums stand behind these */
 	struct batch_write *writes;
 	unsigned write_count, write_room;
 	struct cell **changed;
 	unsigned changed_count, changed_room;
 	struct batch_block **blocks; /* [target][partition], each made on first use */
-	size_t block_bytes;          /* of those that are not closed yet */
+	struct arena pieces;         /* of these, until it is sealed */
 	struct batch_entry *entries, **last_entry;
-	struct str source_place; /* tw-src of the record being folded, made on first use */
-	struct str metadata;     /* K's metadata after it, set when it is sealed for publishing */
+	struct str source_place;  /* tw-src of the record being folded, made on first use */
+	struct cursor_metadata k; /* after it: set with the seal, its output number with dispatch */
+	struct str metadata;      /* the same as text */
 };
 
 struct batch *batch_new(const struct batch_setting *, int32_t partition, uint32_t epoch,
-                        const struct standing *before, uint64_t output_number, bool suppressed,
-                        int64_t now_ms);
+                        const struct standing *before, bool suppressed, int64_t now_ms);
 void batch_free(struct batch *);
 /* It and all behind it in its list. */
 void batch_free_list(struct batch *);
@@ -122,6 +126,20 @@ void batch_changed(struct batch *, struct cell *);
 /* It takes along all rows that were added up: before it is sealed. */
 void batch_tell(struct batch *);
 void batch_seal(struct batch *);
+
+/* What the entries of a block come of. */
+struct block_origin {
+	struct str shards; /* SUMMED_HEADER; absent: of the sender alone */
+	bool of_backlog;
+};
+
+/* The steps of dispatch(). Forgets what an earlier one made. */
+void batch_recall(struct batch *);
+/* One more output; the texts are copied. */
+void batch_send_sums(struct batch *, unsigned target, int32_t partition, struct str block,
+                     const struct block_origin *);
+/* Gives each output its tw-seq, and makes K's metadata. */
+void batch_number(struct batch *);
 
 /* A record, or an entry of a block, that is refused: to the DLQ with its original bytes. */
 struct refused {

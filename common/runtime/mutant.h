@@ -35,6 +35,7 @@
 	X(skipped_forgotten, "K's metadata does not name what is skipped as poison")            \
 	X(told_forgotten, "a replay takes all sums below K for told")                           \
 	X(told_again, "a replay gathers the sums of all it folds")                              \
+	X(added_in_place, "a batch keeps the rows of others after an abort")                    \
 	X(flush_untold, "state is flushed whose sums are not told")                             \
 	X(archive_unchecked, "an entity is archived although it has changed since it was read") \
 	X(archive_any_document, "the second document of an id in an archive record counts")     \

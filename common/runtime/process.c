@@ -22,7 +22,6 @@
 #define CHUNK_BYTES_INTERNAL (128 * 1024) /* a block's entries cost more than their bytes */
 #define TAKES_A_TURN 8
 #define CREDIT_BYTES 8388608 /* two fetches of a partition, about */
-#define RUN_BYTES 786432
 #define BACKLOG_OFFSETS 4096 /* of a shard, not taken yet */
 #define REOPEN_RETRY_MS 500
 #define TROUBLE_BYTES 240
@@ -684,8 +683,6 @@ static unsigned chunk_most(const struct process *p, const struct shard *s)
 	return share >= CHUNK_RECORDS ? CHUNK_RECORDS : share ? share : 1;
 }
 
-/* Each batch of a transaction costs a block for every partition that it writes to. So of many
- * shards each takes several chunks in a row, and a backlog's transaction carries some only. */
 static void count_turn(struct process *p, unsigned place, const struct taken *taken)
 {
 	int64_t bytes = 0;
@@ -696,7 +693,7 @@ static void count_turn(struct process *p, unsigned place, const struct taken *ta
 	}
 	for (unsigned i = 0; i < taken->count; i++)
 		bytes += 1 + (int64_t)taken->messages[i].value.len; /* an empty one counts, too */
-	turns_took(&p->turns, place, bytes, p->shard_setting.owned > SHARES_MOST ? RUN_BYTES : 0);
+	turns_took(&p->turns, place, bytes);
 }
 
 static bool take_for(struct process *p, unsigned place, int64_t now_ms)

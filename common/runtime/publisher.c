@@ -7,6 +7,7 @@
 #include "common/base/log.h"
 #include "common/base/memory.h"
 #include "common/base/must.h"
+#include "common/runtime/dispatch.h"
 
 #define ABORT_RETRY_MS 20
 #define ABORT_RETRY_MOST_MS 1000
@@ -35,10 +36,17 @@ static void carry(struct publisher *p, struct shard *s, struct batch *b)
 		.epoch = b->epoch,
 		.epoch_now = &s->epoch,
 		.next_offset = b->after.position,
-		.metadata = b->metadata,
-		.outgoing = b->outgoing,
-		.outgoing_count = b->outgoing_count,
 	};
+}
+
+static void load_outputs(struct publisher *p)
+{
+	dispatch(p->batches, p->transaction.carried_count);
+	for (unsigned i = 0; i < p->transaction.carried_count; i++) {
+		p->carried[i].metadata = p->batches[i]->metadata;
+		p->carried[i].outgoing = p->batches[i]->outgoing;
+		p->carried[i].outgoing_count = p->batches[i]->outgoing_count;
+	}
 }
 
 /* A shard that made transactions fail goes alone, when its time has come. */
@@ -98,6 +106,7 @@ const struct transaction *publisher_next(struct publisher *p, struct shard *cons
 		gather(p, shards, count, true,
 		       now_ms); /* where one goes, bare ones may come along */
 	}
+	load_outputs(p);
 	p->transaction.ticket = ++shards[p->carried[0].partition]->setting->last_ticket;
 	p->transaction.carried = p->carried;
 	p->begun_ms = now_ms;

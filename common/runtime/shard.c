@@ -159,7 +159,7 @@ void shard_published(struct shard *s, struct batch *b, enum publish_result resul
 	s->setting->queued_records -= b->records;
 	s->setting->stats->outputs += b->outgoing_count;
 	s->output_cursor = b->after.position;
-	s->metadata.output_number = b->output_number;
+	s->metadata.output_number = b->k.output_number;
 	s->metadata.logic = b->after.logic;
 	s->metadata.untold = b->after.position - b->told;
 	shard_settle(s, b);

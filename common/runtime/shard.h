@@ -148,7 +148,6 @@ struct shard {
 	int64_t input_cursor;            /* R, or R_EMPTY */
 	struct standing standing;        /* folded up to */
 	struct standing flushed;         /* as it was at R */
-	uint64_t output_number;          /* of the last output folded */
 	int64_t log_end;
 	bool caught_up;
 	int64_t untaken; /* offsets of the log behind the last take, as far as that is known */

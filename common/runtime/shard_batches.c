@@ -15,7 +15,6 @@ struct batch *shard_open_batch(struct shard *s, int64_t now_ms)
 	if (!s->open) {
 		s->open = batch_new(
 			s->setting->batches, s->partition, atomic_load(&s->epoch), &s->standing,
-			s->output_number,
 			s->standing.position < s->output_cursor && !MUTANT(no_suppression), now_ms);
 		s->open->sums = &s->sums;
 		s->open->of_backlog = s->awaited <= s->sums.told;
@@ -39,8 +38,6 @@ int64_t shard_tell_ms(const struct shard *s)
 /* Seals it and gives it the metadata that K will have after it. */
 static void seal(struct shard *s, struct batch *b, int64_t now_ms)
 {
-	struct cursor_metadata k = s->metadata;
-	char text[LIMIT_METADATA_BYTES];
 	if (now_ms >= shard_tell_ms(s)) {
 		batch_tell(b);
 		s->sums.told_ms = now_ms;
@@ -48,15 +45,13 @@ static void seal(struct shard *s, struct batch *b, int64_t now_ms)
 	if (s->sums.count == 0)
 		s->sums.told = b->after.position;
 	b->told = s->sums.told;
-	k.untold = b->after.position - b->told;
 	batch_seal(b);
 	s->untold_bytes = s->sums.count ? s->untold_bytes + batch_flush_bytes(b) : 0;
-	s->output_number = b->output_number; /* sealing numbers the blocks */
-	k.output_number = b->output_number;
-	k.logic = b->after.logic;
+	b->k = s->metadata;
+	b->k.untold = b->after.position - b->told;
+	b->k.logic = b->after.logic;
 	if (MUTANT(skipped_forgotten))
-		k.skipped_count = 0;
-	b->metadata = arena_str(&b->memory, str_of(text, cursor_metadata_format(&k, text)));
+		b->k.skipped_count = 0;
 }
 
 bool shard_seal_open(struct shard *s, int64_t now_ms)
@@ -104,6 +99,14 @@ size_t shard_waiting_bytes(const struct shard *s)
 	return s->left_out_ms ? 0 : waiting_bytes(s->open) + waiting_bytes(s->ready);
 }
 
+/* All before it is committed, so its outputs go on from K's number. */
+static struct batch *its_turn(struct shard *s, struct batch *b)
+{
+	b->number_before = s->metadata.output_number;
+	s->carried = b;
+	return b;
+}
+
 struct batch *shard_next_batch(struct shard *s, bool eager, int64_t now_ms)
 {
 	if (s->state != SHARD_RUNNING && s->state != SHARD_PAUSED)
@@ -111,7 +114,7 @@ struct batch *shard_next_batch(struct shard *s, bool eager, int64_t now_ms)
 	if (s->carried)
 		return s->carried->carried ? NULL : s->carried;
 	if (s->ready) {
-		s->carried = s->ready;
+		its_turn(s, s->ready);
 		s->ready = NULL;
 		return s->carried;
 	}
@@ -125,8 +128,7 @@ struct batch *shard_next_batch(struct shard *s, bool eager, int64_t now_ms)
 		return NULL;
 	seal(s, b, now_ms);
 	s->open = NULL;
-	s->carried = b;
-	return b;
+	return its_turn(s, b);
 }
 
 /* One call to Redis has its limits, which the shards of a process share. */

@@ -211,7 +211,8 @@ static void start(struct shard *s, int64_t now_ms, struct shard_update *u)
 	if (MUTANT(told_again))
 		s->sums.told = s->standing.position;
 	s->sums.told_ms = now_ms;
-	s->output_number = MUTANT(number_from_start) ? 0 : s->metadata.output_number;
+	if (MUTANT(number_from_start))
+		s->metadata.output_number = 0;
 	s->flushed_ms = s->checked_ms = now_ms;
 	if (s->setting->worker->on_timer)
 		shard_read_due(s, now_ms, u);

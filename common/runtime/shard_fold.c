@@ -108,7 +108,6 @@ static void close_step(struct shard *s, int64_t now_ms)
 	if (!b)
 		return;
 	b->after = s->standing;
-	s->output_number = b->output_number;
 	if (b->suppressed) {
 		s->open = NULL;
 		batch_seal(b);

@@ -35,6 +35,22 @@ void sums_release(struct sums *s)
 	sums_init(s, s->target_count);
 }
 
+void sums_move(struct sums *s, struct sums *to)
+{
+	must(!to->lists);
+	for (unsigned t = 0; s->lists && t < s->target_count; t++)
+		table_release(&s->lists[t].rows);
+	*to = *s;
+	s->lists = NULL;
+	s->count = 0;
+	arena_init(&s->memory, SUMS_ARENA);
+}
+
+const struct sum_row *sums_first(const struct sums *s, unsigned target)
+{
+	return s->lists ? s->lists[target].first : NULL;
+}
+
 struct sum_key {
 	const struct output *output;
 	const void *row;
@@ -75,6 +91,7 @@ void sums_add(struct sums *s, unsigned target, const struct output *output, stru
 		return;
 	struct sum_row *fresh = arena_alloc(&s->memory, sizeof(*fresh));
 	fresh->next = NULL;
+	fresh->hash = hash;
 	fresh->partition = hash_partition(key, partitions);
 	fresh->row = arena_alloc(&s->memory, output->data->size);
 	record_copy(output->data, row, fresh->row, &s->memory);

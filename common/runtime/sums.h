@@ -5,7 +5,7 @@
  * What a fold sends by effects_sum() gathers here over several batches; now and then
  * a batch that is sealed carries all of it. K's metadata says how far below K the
  * sums of some events are not told yet, and R never passes what is told, so a replay
- * from R gathers those again and drops all that are out. Owner: the shard.
+ * from R gathers those again and drops all that are out. Owner: the shard, then that batch.
  */
 #ifndef TALLY_RUNTIME_SUMS_H
 #define TALLY_RUNTIME_SUMS_H
@@ -15,6 +15,7 @@
 
 struct sum_row {
 	struct sum_row *next;
+	uint64_t hash;
 	int32_t partition;
 	void *row;
 };
@@ -38,6 +39,10 @@ void sums_init(struct sums *, unsigned target_count);
 void sums_release(struct sums *);
 /* Forgets all rows. */
 void sums_clear(struct sums *);
+/* All rows go over to `to`, which has none; they can be read there, and no more be added. */
+void sums_move(struct sums *, struct sums *to);
+/* The first row of output `target`, or NULL. */
+const struct sum_row *sums_first(const struct sums *, unsigned target);
 /* Adds the row of output `target` to an equal one, or keeps a copy for its key's partition, as it
  * does where the sum would overflow. */
 void sums_add(struct sums *, unsigned target, const struct output *, struct str key,

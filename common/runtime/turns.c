@@ -37,14 +37,11 @@ static void give_way(struct turns *t, unsigned place, int64_t had)
 	t->order[place] = moved;
 }
 
-void turns_took(struct turns *t, unsigned place, int64_t bytes, int64_t run)
+void turns_took(struct turns *t, unsigned place, int64_t bytes)
 {
-	struct turn *turn = &t->order[place];
-	int64_t least = t->most - t->credit;
+	int64_t had = t->order[place].had, least = t->most - t->credit;
 
-	turn->run += bytes;
-	if (turn->run >= run)
-		give_way(t, place, (turn->had > least ? turn->had : least) + turn->run);
+	give_way(t, place, (had > least ? had : least) + bytes);
 }
 
 void turns_took_all(struct turns *t, unsigned place)

@@ -15,8 +15,7 @@
 
 struct turn {
 	int32_t partition;
-	int64_t had; /* until it last gave way */
-	int64_t run; /* since then */
+	int64_t had; /* bytes */
 };
 
 struct turns {
@@ -30,9 +29,8 @@ void turns_init(struct turns *, int64_t credit);
 void turns_release(struct turns *);
 /* A further shard; it stands level with the one that has had most. */
 void turns_add(struct turns *, int32_t partition);
-/* The shard at this place took records, and its log has more. It keeps its place until it has had
- * `run` bytes. */
-void turns_took(struct turns *, unsigned place, int64_t bytes, int64_t run);
+/* The shard at this place took records, and its log has more. */
+void turns_took(struct turns *, unsigned place, int64_t bytes);
 /* It took the last ones: those that come next wait for nobody's backlog. */
 void turns_took_all(struct turns *, unsigned place);
 /* What another shard may have had at most to go on while the one at this place is waited for. */

@@ -456,6 +456,7 @@ static void test_frozen_before_commit(void **state)
 {
 	struct zombie z = zombie_start("P3:2:stop");
 	const char *id = zombie_line(&z);
+	struct committed so_far[PARTITIONS];
 	struct happening *h;
 
 	(void)state;
@@ -463,6 +464,10 @@ static void test_frozen_before_commit(void **state)
 	/* Its transaction would be ended by its timeout before the group expels it: look at once. */
 	process_open(&processes[0]);
 	assert_int_equal(read_cursor(&processes[0], 1000), -2);
+	/* Who asks for no stable offsets is told those before the transaction. */
+	assert_true(rc_ok(kafka_cluster_committed_so_far(cluster, group, input, PARTITIONS, &memory,
+	                                                 so_far)));
+	assert_true(so_far[0].exists && so_far[0].offset == 1);
 	fence(&processes[0], id);
 	h = await(&processes[0], HAPPENED_CURSOR, 1500);
 	assert_true(rc_ok(h->rc) && h->cursor.exists && h->cursor.output_cursor == 1);

@@ -198,6 +198,9 @@ def must_explain_figures(place: Place, work: ladders.Ladder) -> None:
         days = {f"{key[:-len(month)]}{day['day']}": day["figures"] for day in answer["days"]}
         must(days == {name: {field: value for field, value in expected.sales[name].items() if value}
                       for name in days}, f"days of {key}")
+        must(all(row["source"] in row["sources"] for row in answer["rows"])
+             and any(len(row["sources"]) > 1 for row in answer["rows"]),
+             f"rows of several shards name them all: {answer['rows']}")
 
 
 def must_know_no_more(place: Place) -> None:

@@ -8,6 +8,8 @@
 
 #include <cmocka.h>
 
+#include "common/runtime/dispatch.h"
+
 void rig_init(struct rig *r, const struct worker *worker)
 {
 	*r = (struct rig){ .now_ms = 1000000, .wall_ms = 5000 };
@@ -212,8 +214,10 @@ void rig_fold(struct rig *r, int32_t partition, const struct message *messages, 
 struct batch *rig_carry(struct rig *r, int32_t partition)
 {
 	struct batch *b = shard_next_batch(&r->shards[partition], true, r->now_ms);
-	if (b)
-		b->carried = true;
+	if (!b)
+		return NULL;
+	dispatch(&b, 1);
+	b->carried = true;
 	return b;
 }
 

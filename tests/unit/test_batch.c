@@ -8,6 +8,7 @@
 
 #include "common/base/hash.h"
 #include "common/base/limits.h"
+#include "common/runtime/dispatch.h"
 #include "tests/support/tiny_worker.h"
 #include "tests/unit/testing.h"
 
@@ -31,12 +32,19 @@ static struct sums sums;
 
 static struct batch *new_batch(bool suppressed)
 {
-	struct batch *b = batch_new(&setting, 2, 1, &before, 5, suppressed, 0);
+	struct batch *b = batch_new(&setting, 2, 1, &before, suppressed, 0);
+	b->number_before = 5;
 	sums_release(&sums);
 	sums_init(&sums, 3);
 	b->sums = &sums;
 	b->after.position = 20;
 	return b;
+}
+
+static void seal(struct batch *b)
+{
+	batch_seal(b);
+	dispatch(&b, 1);
 }
 
 static void entry(struct batch *b, const struct output *output, const char *account, int64_t amount)
@@ -76,7 +84,7 @@ static void rows_are_added_up(void **state)
 	assert_int_equal(sums.count, 1);
 	batch_tell(b);
 	assert_int_equal(sums.count, 0);
-	batch_seal(b);
+	seal(b);
 	const struct outgoing *out = only(b, "x.sums");
 	assert_str(out->value, "[{\"account\":\"a-1\",\"amount\":55}]");
 	assert_str(out->topic, "x.sums");
@@ -98,7 +106,7 @@ static void a_row_that_would_overflow_begins_anew(void **state)
 		entry(b, &sums_output, "a-1", i);
 	assert_int_equal(sums.count, 2);
 	batch_tell(b);
-	batch_seal(b);
+	seal(b);
 	assert_str(only(b, "x.sums")->value,
 	           "[{\"account\":\"a-1\",\"amount\":9},"
 	           "{\"account\":\"a-1\",\"amount\":9223372036854775806}]");
@@ -116,7 +124,7 @@ static void entries_lie_in_their_partitions_block_in_order(void **state)
 		count[hash_partition(str_from_c(account), 4)]++;
 		entry(b, &moves_output, account, i + 1);
 	}
-	batch_seal(b);
+	seal(b);
 	for (unsigned i = 0; i < b->outgoing_count; i++, blocks++) {
 		int64_t last = 0;
 		unsigned n = 0;
@@ -136,7 +144,7 @@ static void entries_lie_in_their_partitions_block_in_order(void **state)
 		assert_int_equal(n, count[b->outgoing[i].partition]);
 	}
 	assert_int_equal(blocks, 4);
-	assert_int_equal(b->output_number, 9);
+	assert_int_equal(b->k.output_number, 9);
 	batch_free(b);
 }
 
@@ -147,7 +155,7 @@ static void a_block_is_cut_at_its_limit(void **state)
 	unsigned n = 40000, left = 0;
 	for (unsigned i = 0; i < n; i++)
 		entry(b, &moves_output, "an-account-with-a-long-name", 1000000 + i);
-	batch_seal(b);
+	seal(b);
 	assert_true(b->outgoing_count > 1);
 	for (unsigned i = 0; i < b->outgoing_count; i++) {
 		struct str value = b->outgoing[i].value;
@@ -176,10 +184,10 @@ static void a_suppressed_batch_only_writes(void **state)
 	effects_refuse_held(&effects, &(struct held_refusal){ .raw = STR("y") });
 	effects_set(&effects, STR("k"), STR("v"));
 	effects_set_score(&effects, STR("board"), STR("m"), 0);
-	batch_seal(b);
+	seal(b);
 	assert_int_equal(sums.count, 1); /* perhaps not told yet */
 	assert_int_equal(b->outgoing_count, 0);
-	assert_int_equal(b->output_number, 5);
+	assert_int_equal(b->k.output_number, 5);
 	assert_int_equal(b->write_count, 2);
 	assert_str(b->writes[0].write.pairs[0].value, "v");
 	assert_true(b->writes[0].whole && !b->writes[1].whole);
@@ -205,6 +213,7 @@ static void a_refusal_carries_everything(void **state)
 	                                   .path = "/data/amount" });
 	free(name);
 	free(value);
+	seal(b);
 	const struct outgoing *out = only(b, "in.dlq");
 	static const char *const expected[][2] = {
 		{ "tw-src", "in/2/15" },
@@ -343,7 +352,7 @@ static void entities_are_written_as_they_stand(void **state)
 	}
 	record->due_ms = 77;
 	assert_true(account->listed);
-	batch_seal(b);
+	seal(b);
 	cache_release(&cache);
 	assert_int_equal(b->write_count, 2); /* figures of 0 that Redis does not hold: nothing */
 	assert_str(b->writes[0].write.key, "account:a-1");

@@ -43,7 +43,7 @@ static void what_has_gone_is_not_written(void **state)
 		                         .wall_ms = &wall_ms,
 		                         .expired = &expired };
 	struct standing before = { .position = 1 };
-	struct batch *b = batch_new(&setting, 0, 1, &before, 0, false, 0);
+	struct batch *b = batch_new(&setting, 0, 1, &before, false, 0);
 	struct effects effects = { .batch = b };
 
 	(void)state;

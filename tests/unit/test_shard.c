@@ -107,7 +107,7 @@ static void a_claim_goes_step_by_step(void **state)
 	assert_int_equal(s->standing.position, 5);
 	assert_int_equal(s->input_cursor, 5);
 	assert_int_equal(s->output_cursor, 9);
-	assert_int_equal(s->output_number, 4);
+	assert_int_equal(s->metadata.output_number, 4);
 }
 
 static void nobody_is_fenced_needlessly(void **state)
@@ -350,7 +350,7 @@ static void output_numbers_have_no_gap_and_no_double(void **state)
 		}
 		for (unsigned i = 0; i < b->outgoing_count; i++)
 			assert_int_equal(seq_of(&b->outgoing[i]), ++expected);
-		assert_int_equal(b->output_number, expected);
+		assert_int_equal(b->k.output_number, expected);
 		rig_published(&rig, 0, b, PUBLISH_COMMITTED);
 		while (s->ready || s->settled_pairs > 20000) {
 			b = rig_carry(&rig, 0);

@@ -29,12 +29,12 @@ static int end(void **state)
 }
 
 /* The first shard that is not `away` takes a chunk. */
-static int32_t next(int32_t away, int64_t run)
+static int32_t next(int32_t away)
 {
 	unsigned place = turns.order[0].partition == away ? 1 : 0;
 	int32_t partition = turns.order[place].partition;
 
-	turns_took(&turns, place, CHUNK, run);
+	turns_took(&turns, place, CHUNK);
 	return partition;
 }
 
@@ -42,14 +42,7 @@ static void level_shards_take_one_after_the_other(void **state)
 {
 	(void)state;
 	for (int32_t i = 0; i < 3 * SHARDS; i++)
-		assert_int_equal(next(-1, 0), i % SHARDS);
-}
-
-static void a_run_is_not_interrupted(void **state)
-{
-	(void)state;
-	for (int32_t i = 0; i < 6 * SHARDS; i++)
-		assert_int_equal(next(-1, (int64_t)3 * CHUNK), i / 3 % SHARDS);
+		assert_int_equal(next(-1), i % SHARDS);
 }
 
 static unsigned in_a_row_after(unsigned rounds_away)
@@ -57,8 +50,8 @@ static unsigned in_a_row_after(unsigned rounds_away)
 	unsigned count = 0;
 
 	for (unsigned i = 0; i < rounds_away * (SHARDS - 1); i++)
-		next(2, 0);
-	while (next(-1, 0) == 2)
+		next(2);
+	while (next(-1) == 2)
 		count++;
 	return count;
 }
@@ -79,9 +72,9 @@ static void a_shard_without_a_backlog_goes_first(void **state)
 {
 	(void)state;
 	for (unsigned i = 0; i < 100 * SHARDS; i++)
-		next(-1, 0);
+		next(-1);
 	turns_took_all(&turns, SHARDS - 1);
-	assert_int_equal(next(-1, 0), SHARDS - 1);
+	assert_int_equal(next(-1), SHARDS - 1);
 }
 
 static void shards_without_a_backlog_take_turns(void **state)
@@ -97,8 +90,8 @@ static void shards_without_a_backlog_take_turns(void **state)
 
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, end)
 static const struct CMUnitTest tests[] = {
-	T(level_shards_take_one_after_the_other), T(a_run_is_not_interrupted),
-	T(a_shard_makes_up_for_its_wait),         T(but_for_no_more_than_the_credit),
-	T(a_shard_without_a_backlog_goes_first),  T(shards_without_a_backlog_take_turns),
+	T(level_shards_take_one_after_the_other), T(a_shard_makes_up_for_its_wait),
+	T(but_for_no_more_than_the_credit),       T(a_shard_without_a_backlog_goes_first),
+	T(shards_without_a_backlog_take_turns),
 };
 TESTING_MAIN(tests)

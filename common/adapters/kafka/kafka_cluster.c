@@ -424,6 +424,28 @@ struct rc kafka_cluster_committed(struct kafka_cluster *cluster, const char *gro
 	return OK;
 }
 
+struct rc kafka_cluster_committed_so_far(struct kafka_cluster *cluster, const char *group,
+                                         const char *topic, int32_t partitions, struct arena *arena,
+                                         struct committed *out)
+{
+	struct kafka_committed *found = arena_alloc(arena, (size_t)partitions * sizeof(*found));
+	int64_t until_ms = system_now_ms() + KAFKA_CLUSTER_TIMEOUT_MS;
+
+	for (;;) {
+		struct rc rc = kafka_query_committed_so_far(cluster->client.rk, group, topic,
+		                                            partitions, arena, found);
+
+		if (rc_ok(rc))
+			break;
+		if (rc.code != RC_UNAVAILABLE || system_now_ms() >= until_ms)
+			return rc_within(rc, "group %s", group);
+		usleep(PAUSE_US);
+	}
+	for (int32_t p = 0; p < partitions; p++)
+		out[p] = (struct committed){ found[p].exists, found[p].offset, found[p].metadata };
+	return OK;
+}
+
 static struct rc commit_result(const rd_kafka_topic_partition_list_t *list, const char *group)
 {
 	for (int i = 0; i < list->cnt; i++) {

@@ -75,6 +75,10 @@ struct committed {
 /* Waits for a pending transaction's outcome. out: one a partition. */
 struct rc kafka_cluster_committed(struct kafka_cluster *, const char *group, const char *topic,
                                   int32_t partitions, struct arena *, struct committed *out);
+/* The same as of one instant, without waiting: of a transaction it has all offsets or none. */
+struct rc kafka_cluster_committed_so_far(struct kafka_cluster *, const char *group,
+                                         const char *topic, int32_t partitions, struct arena *,
+                                         struct committed *out);
 /* Commits those that exist in `cursors`. Only for a group without members: RC_REFUSED otherwise. */
 struct rc kafka_cluster_commit(struct kafka_cluster *, const char *group, const char *topic,
                                int32_t partitions, const struct committed *cursors);

@@ -71,8 +71,9 @@ static struct rc read_committed(const rd_kafka_event_t *answer,
 	return OK;
 }
 
-struct rc kafka_query_committed(rd_kafka_t *rk, const char *group, const char *topic, int32_t first,
-                                int32_t count, struct arena *arena, struct kafka_committed *out)
+static struct rc query_committed(rd_kafka_t *rk, const char *group, const char *topic, bool stable,
+                                 int32_t first, int32_t count, struct arena *arena,
+                                 struct kafka_committed *out)
 {
 	rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(count);
 	rd_kafka_ListConsumerGroupOffsets_t *ask;
@@ -85,7 +86,7 @@ struct rc kafka_query_committed(rd_kafka_t *rk, const char *group, const char *t
 	}
 	ask = rd_kafka_ListConsumerGroupOffsets_new(group, list);
 	kafka_question_open(&q, rk, RD_KAFKA_ADMIN_OP_LISTCONSUMERGROUPOFFSETS, QUERY_TIMEOUT_MS);
-	rc = kafka_fail_error(rd_kafka_AdminOptions_set_require_stable_offsets(q.options, 1),
+	rc = kafka_fail_error(rd_kafka_AdminOptions_set_require_stable_offsets(q.options, stable),
 	                      "committed offset");
 	if (rc_ok(rc)) {
 		rd_kafka_ListConsumerGroupOffsets(rk, &ask, 1, q.options, q.queue);
@@ -97,6 +98,19 @@ struct rc kafka_query_committed(rd_kafka_t *rk, const char *group, const char *t
 	rd_kafka_ListConsumerGroupOffsets_destroy(ask);
 	rd_kafka_topic_partition_list_destroy(list);
 	return rc;
+}
+
+struct rc kafka_query_committed(rd_kafka_t *rk, const char *group, const char *topic, int32_t first,
+                                int32_t count, struct arena *arena, struct kafka_committed *out)
+{
+	return query_committed(rk, group, topic, true, first, count, arena, out);
+}
+
+struct rc kafka_query_committed_so_far(rd_kafka_t *rk, const char *group, const char *topic,
+                                       int32_t count, struct arena *arena,
+                                       struct kafka_committed *out)
+{
+	return query_committed(rk, group, topic, false, 0, count, arena, out);
 }
 
 static unsigned fewest_replicas(const rd_kafka_TopicPartitionInfo_t **partitions, size_t count)

@@ -29,6 +29,9 @@ struct kafka_committed {
 /* Of so many partitions from the first on, in one request. out: one for each. */
 struct rc kafka_query_committed(rd_kafka_t *, const char *group, const char *topic, int32_t first,
                                 int32_t count, struct arena *, struct kafka_committed *out);
+/* The same from partition 0 on, as they were before any pending transaction: none is unstable. */
+struct rc kafka_query_committed_so_far(rd_kafka_t *, const char *group, const char *topic,
+                                       int32_t count, struct arena *, struct kafka_committed *out);
 
 #define TOPIC_ID_BYTES 32
 struct kafka_topic {

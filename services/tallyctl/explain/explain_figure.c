@@ -14,6 +14,7 @@
 #include "common/domain/calendar.h"
 #include "common/domain/measure.h"
 #include "common/host/connection.h"
+#include "common/runtime/dispatch.h"
 #include "services/tallyctl/explain/explain_history.h"
 #include "services/tallyctl/publish/kind.h"
 #include "services/tallyctl/words.h"
@@ -33,6 +34,7 @@ union amounts {
 struct row {
 	struct row *next;
 	struct str place, source;
+	struct str summed; /* SUMMED_HEADER, or absent */
 	union amounts amounts;
 };
 
@@ -237,6 +239,7 @@ static void add_row(struct summing *s, const struct message *m, const struct mea
 	row->place =
 		arena_printf(arena, "%s/%" PRId32 "/%" PRId64, s->topic, s->partition, m->offset);
 	row->source = arena_str(arena, header_text(m, STR("tw-src")));
+	row->summed = arena_str(arena, header_text(m, STR(SUMMED_HEADER)));
 	*s->last = row;
 	s->last = &row->next;
 }
@@ -306,6 +309,8 @@ static void sales_text(const struct summing *s, const union amounts *held)
 	buf_put_lit(out, "first rows (offset; last event included):\n");
 	for (const struct row *r = s->rows; r; r = r->next) {
 		buf_printf(out, "  %.*s  from %.*s", STR_ARG(r->place), STR_ARG(r->source));
+		if (r->summed.ptr)
+			buf_put_lit(out, " and other partitions");
 		figures_text(s, &r->amounts);
 	}
 	if (!figures_agree(s, held, &s->sum)) {
@@ -313,6 +318,22 @@ static void sales_text(const struct summing *s, const union amounts *held)
 		                 "such figures only since later. The rows sum up to\n");
 		figures_text(s, &s->sum);
 	}
+}
+
+/* The last record of each shard whose sums the row may hold. */
+static void sources_json(const struct summing *s, const struct row *r, struct json *j)
+{
+	struct str source = r->source, rest = r->summed;
+	struct str parts[] = { str_split(&source, '/'), STR("/"), source };
+
+	json_put_open(j, "sources", '[');
+	if (!rest.ptr && r->source.ptr)
+		json_str(j, r->source);
+	while (rest.ptr && r->source.ptr) {
+		parts[2] = str_split(&rest, ' ');
+		json_str(j, arena_join(s->explain->session.memory, parts, 3));
+	}
+	json_close(j, ']');
 }
 
 static void sales_json(const struct summing *s, const union amounts *held)
@@ -343,6 +364,7 @@ static void sales_json(const struct summing *s, const union amounts *held)
 		json_open(&j, '{');
 		json_put_str(&j, "place", r->place);
 		json_put_str(&j, "source", r->source);
+		sources_json(s, r, &j);
 		json_name(&j, "figures");
 		figures_json(s, &r->amounts, &j);
 		json_close(&j, '}');

@@ -16,6 +16,7 @@
 #include "common/host/log_events.h"
 #include "common/host/metrics.h"
 #include "common/runtime/backlog.h"
+#include "common/runtime/dispatch.h"
 #include "common/runtime/worker.h"
 #include "events.h"
 #include "services/tallyctl/topics/topic_check.h"
@@ -346,6 +347,9 @@ static const struct {
 	{ BACKLOG_HEADER, "blocks",
 	  "`1`: all its entries come of a backlog, so their reader commits less often. It changes "
 	  "no result." },
+	{ SUMMED_HEADER, "blocks of `measures`",
+	  "Where rows of several shards were added up: partition/offset of the last record of "
+	  "each, separated by spaces. `tw-src` names one of them." },
 	{ "traceparent", "public events, dead letters",
 	  "W3C Trace Context. Of an event: that of its cause, where it has one: the CloudEvents "
 	  "attribute, or else the header. Of a dead letter: as it came." },

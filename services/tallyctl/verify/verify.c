@@ -176,12 +176,13 @@ struct rc audit_recall(void *audit, int32_t partition, int64_t offset, struct ar
 
 /* ---- one worker ------------------------------------------------------------------ */
 
+/* Of one instant: the sums of a transaction's shards can only be compared together. */
 struct rc audit_read_cursors(struct audit *a)
 {
 	const struct fleet *f = a->fleet;
 
-	TRY(kafka_cluster_committed(a->verify->session.cluster, f->group, f->topic, f->partitions,
-	                            &a->kept, a->cursors));
+	TRY(kafka_cluster_committed_so_far(a->verify->session.cluster, f->group, f->topic,
+	                                   f->partitions, &a->kept, a->cursors));
 	for (int32_t p = 0; p < f->partitions; p++)
 		if (!a->cursors[p].exists ||
 		    !cursor_metadata_parse(a->cursors[p].metadata, &a->k[p]))
