@@ -23,6 +23,7 @@
 #include "common/runtime/mutant.h"
 #include "tests/sim/archive_app.h"
 #include "tests/sim/counter_app.h"
+#include "tests/sim/orders_app.h"
 #include "tests/sim/runs.h"
 
 #define SEEDS_MOST 3000 /* a mutant must be caught in so many */
@@ -64,9 +65,11 @@ struct found {
 	struct sim_record record;
 };
 
-/* The counter archives nothing. */
+/* The counter archives nothing, and no two of its shards have a row in common. */
 static const struct sim_app *app_of(const struct mutation *m)
 {
+	if (m && m->runtime == MUTANT_added_in_place)
+		return &orders_app;
 	return m && str_starts(str_from_c(m->name), STR("archive_")) ? &archive_app : &counter_app;
 }
 
