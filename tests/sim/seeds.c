@@ -20,6 +20,7 @@ const struct sim_seed sim_seeds[] = {
 	{ .app = "counter", .mutant = "no_epochs", .seed = 9 },
 	{ .app = "counter", .mutant = "epochs_before_metadata", .seed = 84 },
 	{ .app = "counter", .mutant = "cursor_while_pending", .seed = 180 },
+	{ .app = "orders", .mutant = "added_in_place", .seed = 71 },
 	/* Hundreds of runs, or more, show these once. */
 	{ .app = "counter",
 	  .seed = 1409,
