@@ -43,14 +43,9 @@ static bool total_same(const void *item, const void *key)
 	return k->output->row_same(total->row, k->row);
 }
 
-/* False: there is no equal one, or the sum would overflow. */
-static bool add_to_total(struct totals *t, const struct sum_row *row)
+/* False: the sum would overflow. */
+static bool add_to_total(struct totals *t, struct total *total, const struct sum_row *row)
 {
-	struct total *total = table_find(&t->rows, row->hash, total_same,
-	                                 &(struct total_key){ t->output, row->row });
-
-	if (!total)
-		return false;
 	if (!total->copied && !MUTANT(added_in_place)) {
 		void *copy = arena_alloc(&t->memory, t->output->data->size);
 
@@ -104,14 +99,15 @@ static void take_rows(struct totals *t, struct batch *b, bool more)
 		row = row->next;
 	}
 	for (; row; row = row->next) {
-		struct total *total;
+		struct total_key key = { t->output, row->row };
+		struct total *equal = table_find(&t->rows, row->hash, total_same, &key), *total;
 
 		if (row->next)
 			table_fetch_slot(&t->rows, row->next->hash);
-		if (add_to_total(t, row))
+		if (equal && add_to_total(t, equal, row))
 			continue;
 		total = begin_total(t, b, row);
-		if (more)
+		if (more && !equal)
 			table_add(&t->rows, row->hash, total);
 	}
 }
