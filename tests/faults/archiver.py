@@ -22,6 +22,7 @@ RUN_S = 300
 class Archiver:
     def __init__(self, ground: Ground, wanted: bool) -> None:
         self.ground, self.wanted, self.archived = ground, wanted, 0
+        self.outcomes: list[str] = []
         self.over = threading.Event()
         self.thread = threading.Thread(target=self.run, daemon=True)
 
@@ -35,9 +36,18 @@ class Archiver:
 
     def run(self) -> None:
         while not self.over.wait(PAUSE_S):
-            done = tallyctl(self.ground.place, "archive", "--older-than", "30d", "--json",
-                            timeout_s=RUN_S, check=False)
-            self.archived += 0 if done.returncode else json.loads(done.stdout)["archived"]
+            self.archive()
+
+    def archive(self) -> None:
+        """Archives once. A cell calls this after a recovery, because the background command may
+        still be waiting for a Redis primary that no longer exists."""
+        if not self.wanted:
+            return
+        done = tallyctl(self.ground.place, "archive", "--older-than", "30d", "--json",
+                        timeout_s=RUN_S, check=False)
+        self.outcomes.append((done.stderr if done.returncode else done.stdout).strip())
+        if not done.returncode:
+            self.archived += json.loads(done.stdout)["archived"]
 
     def stop(self) -> None:
         self.over.set()
@@ -47,5 +57,5 @@ class Archiver:
     def restore(self) -> None:
         """The oracle looks for every order in Redis."""
         if self.wanted:
-            must(self.archived, "nothing was archived")
+            must(self.archived, "\n".join(["nothing was archived", *self.outcomes]))
             tallyctl(self.ground.place, "archive", "--restore", timeout_s=RUN_S)

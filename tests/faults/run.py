@@ -235,6 +235,7 @@ class Run:
                 self.result.recover_s = recovery.wait(SETTLE_S, self.revive)
             except Failed as failure:
                 raise Failed(f"{failure}\n{self.fleet.log_tails()}") from failure
+            archiving.archive()
             sending.finish(SETTLE_S)
             archiving.stop()
             self.settle()
