@@ -48,7 +48,7 @@ class Measure(against.Measure):
         return sum(log.stat().st_size for log in logs)
 
     def at_rate(self, place: Place, fleet: Fleet, rate: int) -> Costs:
-        if len(self.lines) == self.ladder.count:
+        if len(self.lines) == self.ladder.count:  # No events have been sent yet.
             job.produce(place, self.ladder.events_file, "--limit", str(WARM_UP_EVENTS))
             del self.lines[:WARM_UP_EVENTS]
             self.settle(place)
@@ -117,7 +117,7 @@ def requirements(orders_per_day: int, costs: dict[str, Costs]) -> dict[str, str]
         "Redis memory per year": size_text(orders * backlog["redis_per_order"]),
         "Redis memory per year without commission lines":
             size_text(orders * backlog["redis_without_lines"]),
-        "Kafka disk per year and replica":
+        "Kafka disk space per year, for each replica":
             size_text(orders * backlog["events_per_order"] * steady["log"])}
 
 
