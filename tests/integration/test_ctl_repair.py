@@ -11,24 +11,21 @@ from __future__ import annotations
 
 import json
 import re
-import subprocess
-import time
 from collections import defaultdict
 from collections.abc import Iterable
 
 import ctl
-from rig import Place, kafka, offsets, program
+from confluent_kafka import Producer
+from rig import Place, kafka, offsets
 from rig.redis import Redis
 from rig.stage import Stage, main, must
-from rig.workers import Fleet, Worker, is_stopped, latest, tallyctl
+from rig.workers import Fleet, Worker, tallyctl
 from test_ctl_logic import make_older
 
 ROUND = 60  # orders
 AMOUNT, PAID = 1000, 300
 REFUSED, USAGE = 77, 64
-# The healthy process must stop before the suspended one's session expires, or it takes over.
-OPEN_LONG = {"session.timeout.ms": "15000", "transaction.timeout.ms": "35000"}
-HELD_S = 2.0
+TRANSACTION_TIMEOUT_MS = 45000
 REPAIRED = ("orders", "commissions")
 INPUTS = {"orders": "orders", "commissions": "credits", "scoreboard": "measures",
           "alerts": "signals", "leads": "leads", "campaigns": "campaigns", "balances": "balances"}
@@ -189,53 +186,54 @@ def move_back(run: Run) -> None:
     run.must_be_exact("K moved back")
 
 
-def is_shared_out(fleet: list[Worker]) -> bool:
-    """Each works on some of the shards, one at least."""
-    owned = latest(fleet)
-    return (len(owned) == ctl.PARTITIONS and
-            {number for _, number in owned.values()} == set(range(len(fleet))))
+def abandon_transaction(place: Place, topics: list[str]) -> None:
+    """Writes an uncommitted output to each partition, as a worker does before it crashes.
+
+    A suspended worker would be unreliable here, because any process that takes over one of its
+    shards aborts its transaction.
+    """
+    producer = Producer({"bootstrap.servers": place.brokers,
+                         "transactional.id": f"{place.group_prefix}crashed",
+                         "transaction.timeout.ms": TRANSACTION_TIMEOUT_MS})
+    partitions = kafka.topics(place.brokers)
+    headers = {"tw-src": f"{place.topic('orders')}/0/1000000", "tw-seq": "1000000"}
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    for topic in topics:
+        for partition in range(partitions[topic]):
+            producer.produce(topic, b"[]", partition=partition, headers=headers)
+    must(producer.flush(60) == 0, "the uncommitted outputs were not delivered")
 
 
-def has_committed_some(place: Place) -> bool:
-    return any(row["worker"] == "orders" and not row["lag"]
-               for row in ctl.answer(place, "lag")["partitions"])
+def has_processed_orders(place: Place) -> bool:
+    return not any(row["lag"] for row in ctl.answer(place, "lag")["partitions"]
+                   if row["worker"] == "orders")
 
 
-def can_be_lost(run: Run) -> bool:
-    """A group without members gives its offsets away."""
-    try:
-        offsets.delete(run.place.brokers, run.group("orders"), run.place.topic("orders"),
-                       ctl.PARTITIONS)
-    except RuntimeError:
-        return False
-    return True
+def hidden_offsets(place: Place, topic: str) -> int:
+    """Returns the largest number of offsets that an open transaction hides in one partition."""
+    log = (place.brokers, topic, ctl.PARTITIONS)
+    return max(end - stable
+               for end, stable in zip(offsets.ends(*log), offsets.ends(*log, stable=True)))
 
 
 def lose_behind_an_open_transaction(run: Run) -> None:
-    """What a process committed behind the beginning of another's transaction is out, too."""
+    """Repair waits until the broker aborts a transaction that hides committed outputs."""
     place = run.place
-    stuck = Worker("orders", 2, place, run.stage.logs, OPEN_LONG)
-    stuck.environment = {"TALLY_FAILPOINT": "P2:1:stop"}
-    try:
-        with run.fleet() as fleet:
-            stuck.start()
-            ctl.eventually(lambda: is_shared_out([*fleet.named("orders"), stuck]), "no shards")
-            run.send()
-            ctl.eventually(lambda: is_stopped(stuck), "it is not stopped in a transaction")
-            ctl.eventually(lambda: has_committed_some(place), "the other commits nothing")
-        before = run.cursors("orders")  # The healthy process can commit until it has stopped.
-        ctl.eventually(lambda: can_be_lost(run), "the group is not empty")
-        asking = subprocess.Popen(
-            [program("tallyctl"), "repair", "--worker", "orders", "--yes", "--set",
-             f"transaction.timeout.ms={OPEN_LONG['transaction.timeout.ms']}"],
-            env=place.environment(), text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        time.sleep(HELD_S)
-        waits = asking.poll() is None
-    finally:
-        stuck.kill()
-    said = asking.communicate(timeout=120)[0]
-    must(waits, f"it did not wait: {said}")
-    must(asking.returncode == 0, f"status {asking.returncode}: {said}")
+    credits = place.topic("credits")
+    with run.fleet() as fleet:
+        run.send()
+        ctl.settle(place)  # The workers' startup must not count towards the transaction timeout.
+        abandon_transaction(place, [credits, place.topic("measures")])
+        run.send()
+        ctl.eventually(lambda: has_processed_orders(place), "the orders were not processed")
+        fleet.drain()
+    before = run.cursors("orders")
+    run.lose(["orders"])
+    must(hidden_offsets(place, credits) > 1, "the transaction hides no committed outputs")
+    tallyctl(place, "repair", "--worker", "orders", "--yes", "--set",
+             f"transaction.timeout.ms={TRANSACTION_TIMEOUT_MS}")
+    must(hidden_offsets(place, credits) == 0, "repair did not wait for the open transaction")
     must_be_as_before(run, "orders", before)
     with run.fleet():
         ctl.settle(place)
