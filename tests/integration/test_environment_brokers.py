@@ -10,10 +10,8 @@ from __future__ import annotations
 
 import sys
 import time
-from collections import defaultdict
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from pathlib import Path
-from weakref import WeakKeyDictionary
 
 import ctl
 from environment import Company, run_all, said
@@ -21,19 +19,11 @@ from rig import free_port
 from rig.stage import Stage, main, must
 
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "faults")]
-from proxy import Link, Proxy  # noqa: E402
+from kafka_proxy import METADATA, KafkaProxy, Request  # noqa: E402
 
-METADATA, FIRST_COMPACT = 3, 9  # the request, and its first version of the form read here
-HOST = b"127.0.0.1"
+FIRST_COMPACT = 9  # the first version of Metadata that has the format read here
 FORGOTTEN_S = 10.0
 ASKED_BY_ALL = 20  # answers without brokers, of which each client has had one
-
-
-@dataclass
-class Talk:
-    """One connection: what did not make up a whole frame yet, and the metadata asked for."""
-    rests: dict[bool, bytes] = field(default_factory=lambda: defaultdict(bytes))
-    asked: set[bytes] = field(default_factory=set)
 
 
 def without_brokers(reply: bytes) -> bytes:
@@ -47,39 +37,15 @@ def without_brokers(reply: bytes) -> bytes:
     return reply[:9] + b"\x01" + reply[end:]
 
 
-class Forgetful(Proxy):
-    """Before the only broker, whose address it gives out as its own."""
+class Forgetful(KafkaProxy):
+    forgets, forgotten = False, 0
 
-    def __init__(self, brokers: str) -> None:
-        port = int(brokers.rsplit(":", 1)[1])
-        self.forgets, self.forgotten = False, 0
-        self.talks: WeakKeyDictionary[Link, Talk] = WeakKeyDictionary()
-        super().__init__(("127.0.0.1", port))
-        self.behind, self.before = (HOST + number.to_bytes(4) for number in (port, self.port))
-
-    def rewritten(self, link: Link, data: bytes, is_reply: bool) -> bytes:
-        talk, passed = self.talks.setdefault(link, Talk()), b""
-        rest = talk.rests[is_reply] + data
-        while len(rest) >= 4 and len(rest) >= (end := 4 + int.from_bytes(rest[:4])):
-            frame, rest = rest[4:end], rest[end:]
-            frame = self.reply(talk, frame) if is_reply else self.request(talk, frame)
-            passed += len(frame).to_bytes(4) + frame
-        talk.rests[is_reply] = rest
-        return passed
-
-    def request(self, talk: Talk, frame: bytes) -> bytes:
-        if int.from_bytes(frame[:2]) == METADATA:
-            assert int.from_bytes(frame[2:4]) >= FIRST_COMPACT
-            talk.asked.add(frame[4:8])
-        return frame
-
-    def reply(self, talk: Talk, frame: bytes) -> bytes:
-        if frame[:4] in talk.asked:
-            talk.asked.remove(frame[:4])
-            if self.forgets:
-                self.forgotten += 1
-                return without_brokers(frame)
-        return frame.replace(self.behind, self.before)
+    def respond(self, request: Request, response: bytes) -> bytes:
+        if request.api_key != METADATA or not self.forgets:
+            return response
+        assert request.version >= FIRST_COMPACT
+        self.forgotten += 1
+        return without_brokers(response)
 
 
 def brokers_forgotten(stage: Stage) -> None:
