@@ -35,7 +35,8 @@ set(TALLY_TESTS_SLOW conformance/broker_trouble integration/add_a_worker integra
     integration/campaign_results integration/cluster integration/compose integration/ctl_repair
     integration/dashboard_browser integration/dashboard_earnings integration/dashboard_revocation
     integration/demo integration/docs_publish integration/environment_brokers
-    integration/environment_clock integration/environment_redis integration/environment_topics
+    integration/environment_clock integration/environment_commits integration/environment_redis
+    integration/environment_topics
     integration/fault_matrix integration/hand_over integration/import integration/import_daily
     integration/import_records integration/import_workbooks integration/first_payroll
     integration/kafka_restored integration/kpis integration/ladder_50k integration/ladder_three

@@ -25,6 +25,7 @@ struct kafka_broadcast {
 	bool patient;       /* signals wait; before: whose did already */
 	sigset_t before;
 	uint64_t sent;       /* records sent so far */
+	uint64_t delivered;  /* records that the broker has acknowledged */
 	uint64_t last;       /* the newest record reported */
 	int64_t last_offset; /* of it */
 	rd_kafka_resp_err_t failed;
@@ -65,6 +66,8 @@ static void on_report(rd_kafka_t *rk, const rd_kafka_message_t *record, void *op
 	(void)rk;
 	if (record->err != RD_KAFKA_RESP_ERR_NO_ERROR)
 		broadcast->failed = record->err;
+	else
+		broadcast->delivered++;
 	if (number > broadcast->last) {
 		broadcast->last = number;
 		broadcast->last_offset = record->offset;
@@ -79,6 +82,7 @@ static struct rc broadcast_conf(const struct kafka_options *options, const char 
 	TRY(kafka_conf_put_properties(conf, options));
 	TRY(kafka_conf_put(conf, "transactional.id", transactional_id));
 	TRY(kafka_conf_put(conf, "partitioner", "murmur2_random"));
+	TRY(kafka_conf_put(conf, "delivery.report.only.error", "false"));
 	/* At least as long as a worker's: the operator's other timeouts were checked with that. */
 	return kafka_conf_put_int(conf, "transaction.timeout.ms",
 	                          timeout_ms > options->transaction_timeout_ms
@@ -88,8 +92,8 @@ static struct rc broadcast_conf(const struct kafka_options *options, const char 
 
 static struct rc fail_fenced(void)
 {
-	return rc_fail(RC_TRY_AGAIN, "another process started the same operation; this "
-	                             "transaction was aborted: try again");
+	return rc_fail(RC_TRY_AGAIN, "another process started the same operation and "
+	                             "interrupted this one: try again");
 }
 
 /* A later broadcast of the same id has ended this one: that is no trouble of the cluster's. */
@@ -251,7 +255,9 @@ struct rc kafka_broadcast_commit(struct kafka_broadcast *broadcast)
 		return rc;
 	if (ended)
 		return fail_fenced();
-	if (abortable) { /* surely: nothing of it will ever be there */
+	/* The commit request is sent once every record is delivered. From then on, an abortable
+	 * error may answer the retry of a request that succeeded. */
+	if (abortable && broadcast->delivered < broadcast->sent) {
 		rc = rc_within(rc, "the transaction was aborted");
 		rc.code = RC_TRY_AGAIN;
 		return rc;

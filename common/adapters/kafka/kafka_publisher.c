@@ -45,8 +45,9 @@ struct kafka_publisher {
 	struct watchdog watchdog;
 	struct kafka_producer producer;
 	bool open;
-	int32_t blamed; /* the shard for whose sake the transaction fails; -1: none known */
-	bool failed;    /* librdkafka failed it, not we */
+	int32_t blamed;       /* the shard for whose sake the transaction fails; -1: none known */
+	bool failed;          /* librdkafka failed it, not we */
+	uint64_t undelivered; /* the number of unacknowledged records in the transaction */
 	char id[TRANSACTIONAL_ID_BYTES]; /* the producer's */
 	int64_t looked_ms;               /* the fold thread's */
 	struct kafka_statistics_box statistics;
@@ -204,8 +205,9 @@ static struct rc produce_all(struct kafka_publisher *p, const struct transaction
 
 			if (j + FETCH_AHEAD < carried->outgoing_count)
 				fetch_outgoing(&carried->outgoing[j + FETCH_AHEAD]);
-			rc = kafka_producer_send(&p->producer, &carried->outgoing[j], NULL,
-			                         p->options->transaction_timeout_ms);
+			rc = kafka_transactional_send(&p->producer, &carried->outgoing[j],
+			                              &p->undelivered,
+			                              p->options->transaction_timeout_ms);
 			if (!rc_ok(rc) && !p->producer.stuck)
 				p->blamed = carried->partition;
 			p->failed |= p->producer.stuck;
@@ -270,6 +272,9 @@ static enum transactional_error send_offsets(struct kafka_publisher *p,
  * P4. Only a failed delivery before the end of the transaction was asked for is
  * known to leave it uncommitted; librdkafka then demands an abort. All else, and a
  * success seen through a shaken connection, leaves doubt.
+ *
+ * The commit request is sent once every record is delivered. From then on, a demand for an abort
+ * proves nothing: the error may answer the retry of a request that succeeded.
  */
 static enum publish_result commit(struct kafka_publisher *p)
 {
@@ -286,7 +291,7 @@ static enum publish_result commit(struct kafka_publisher *p)
 	}
 	if (judged == TRANSACTIONAL_OK)
 		return PUBLISH_COMMITTED;
-	return give_up(p, judged);
+	return p->undelivered ? give_up(p, judged) : PUBLISH_UNKNOWN;
 }
 
 /* A new instance under the same id where a connection or the last transaction failed. */
@@ -341,6 +346,7 @@ static void publish(struct kafka_publisher *p, const struct transaction *transac
 
 	p->blamed = -1;
 	p->failed = false;
+	p->undelivered = 0;
 	happening->publish = run_transaction(p, transaction);
 	/* The instance may skip sequence numbers now, or hang: the next transaction has a new one. */
 	if (happening->publish == PUBLISH_ABORTED && p->failed)

@@ -4,9 +4,8 @@
  *
  * No lingering: a partition's messages wait anyway until it is part of the
  * transaction, and a commit flushes (5000 messages took 30 ms and 11.5 ms of CPU
- * with 0, 55 ms and 17 ms with 1 or 5). Delivery reports are asked for though nobody
- * needs them (a failed delivery makes the commit fail): without them rd_kafka_flush()
- * looks every 10 ms only whether all is delivered.
+ * with 0, 55 ms and 17 ms with 1 or 5). Without delivery reports, rd_kafka_flush() would
+ * check only every 10 ms whether all records are delivered.
  */
 #include "common/adapters/kafka/kafka_transactional.h"
 
@@ -35,6 +34,7 @@ struct rc kafka_transactional_configure(const struct kafka_options *options,
 	TRY(kafka_conf_put_properties(conf, options));
 	/* A request timeout must close the connection: that is how the publisher detects it. */
 	TRY(kafka_conf_put(conf, "socket.max.fails", "1"));
+	TRY(kafka_conf_put(conf, "delivery.report.only.error", "false"));
 	TRY(kafka_conf_put_int(conf, "statistics.interval.ms", options->statistics_ms));
 	TRY(kafka_conf_put_int(conf, "transaction.timeout.ms", options->transaction_timeout_ms));
 	return kafka_conf_put(conf, "transactional.id", transactional_id);
@@ -61,9 +61,19 @@ enum transactional_error kafka_transactional_judge(rd_kafka_error_t *error, cons
 
 static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *message, void *opaque)
 {
+	uint64_t *undelivered = message->_private;
+
 	(void)rk;
-	(void)message;
 	(void)opaque;
+	if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR)
+		(*undelivered)--;
+}
+
+struct rc kafka_transactional_send(struct kafka_producer *p, const struct outgoing *out,
+                                   uint64_t *undelivered, int64_t timeout_ms)
+{
+	(*undelivered)++;
+	return kafka_producer_send(p, out, undelivered, timeout_ms);
 }
 
 /* 0: the text stays librdkafka's. */

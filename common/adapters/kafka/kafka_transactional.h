@@ -17,6 +17,10 @@ struct rc kafka_transactional_configure(const struct kafka_options *, const char
  * as it is polled; NULL: none. */
 struct rc kafka_transactional_open(struct kafka_producer *, const struct kafka_options *,
                                    const char *transactional_id, struct kafka_statistics_box *);
+/* Queues a record, and counts it in *undelivered until the broker has acknowledged it. The counter
+ * must outlive the producer. */
+struct rc kafka_transactional_send(struct kafka_producer *, const struct outgoing *,
+                                   uint64_t *undelivered, int64_t timeout_ms);
 
 enum transactional_error {
 	TRANSACTIONAL_OK,
