@@ -272,19 +272,24 @@ static void gather(void *into, const struct message *message)
 
 #define OPEN_MS 30000 /* a commit is answered before its marker is everywhere */
 
+static void read_output(record_fn *each, void *self)
+{
+	struct log_span span;
+	struct rc rc = kafka_cluster_spans(cluster, output, 1, &span);
+
+	if (rc_ok(rc))
+		rc = kafka_cluster_read_through(cluster, output, 0, span, OPEN_MS, each, self);
+	if (!rc_ok(rc))
+		fail_msg("%s", rc_text());
+}
+
 /* The committed values of the output's partition, each with a blank behind it. */
 static void expect_output(const char *values)
 {
-	struct log_span span;
 	struct buf found;
-	struct rc rc;
 
 	buf_init(&found, NULL);
-	rc = kafka_cluster_spans(cluster, output, 1, &span);
-	if (rc_ok(rc))
-		rc = kafka_cluster_read_through(cluster, output, 0, span, OPEN_MS, gather, &found);
-	if (!rc_ok(rc))
-		fail_msg("%s", rc_text());
+	read_output(gather, &found);
 	if (!str_eq_c(buf_str(&found), values))
 		fail_msg("the output is \"%.*s\", not \"%s\"", STR_ARG(buf_str(&found)), values);
 	buf_release(&found);
@@ -883,46 +888,81 @@ static int end_own(void **state)
 /* ---- a broker that its cluster takes for dead, and then has back ---- */
 
 #define SENDERS 16 /* one in four is in the middle of what such a broker forgets */
-#define LAPSES 3
+#define LAPSES 5
 #define SENT_WITHIN_MS 30000
 
 struct sender {
 	pthread_t thread;
-	int number;
-	struct rc rc;
+	char name; /* the value of its records, and the end of its transactional.id */
+	atomic_uint committed;
+	unsigned unknown; /* transactions that may have been committed */
 	int64_t worst_ms;
 };
 
 static atomic_bool sending;
 
-static struct rc send_one(struct kafka_broadcast *broadcast)
+/* Sends one record in its own transaction, and opens a producer first if there is none. */
+static struct rc send_one(struct sender *sender, const struct kafka_options *options,
+                          struct kafka_broadcast **broadcast)
 {
-	const struct outgoing one = { .topic = str_from_c(output), .value = STR("x") };
+	const struct outgoing one = { .topic = str_from_c(output),
+		                      .value = str_of(&sender->name, 1) };
+	char id[NAME_BYTES];
+	struct rc rc;
 
-	TRY(kafka_broadcast_send(broadcast, &one));
-	TRY(kafka_broadcast_commit(broadcast));
-	return kafka_broadcast_begin(broadcast);
+	snprintf(id, sizeof(id), "fenced-%c", sender->name);
+	TRY(*broadcast ? kafka_broadcast_begin(*broadcast)
+	               : kafka_broadcast_open(options, id, 2 * SENT_WITHIN_MS, broadcast));
+	TRY(kafka_broadcast_send(*broadcast, &one));
+	rc = kafka_broadcast_commit(*broadcast);
+	if (rc_ok(rc))
+		atomic_fetch_add(&sender->committed, 1);
+	else if (rc.code != RC_TRY_AGAIN)
+		sender->unknown++;
+	return rc;
 }
 
+/* A coordinator that loses its leadership while it loads its log can briefly reject every
+ * producer. A transaction may therefore fail, and the sender then starts again, as a user would. */
 static void *send_on(void *opaque)
 {
 	struct sender *sender = opaque;
 	struct kafka_broadcast *broadcast = NULL;
 	struct kafka_options options;
-	char id[NAME_BYTES];
 
 	options_of(&options);
-	snprintf(id, sizeof(id), "fenced-%d", sender->number);
-	sender->rc = kafka_broadcast_open(&options, id, 2 * SENT_WITHIN_MS, &broadcast);
-	while (rc_ok(sender->rc) && atomic_load(&sending)) {
+	while (atomic_load(&sending)) {
 		int64_t begun_ms = system_now_ms();
+		struct rc rc = send_one(sender, &options, &broadcast);
 
-		sender->rc = send_one(broadcast);
 		if (system_now_ms() - begun_ms > sender->worst_ms)
 			sender->worst_ms = system_now_ms() - begun_ms;
+		if (rc_ok(rc))
+			continue;
+		printf("sender %c: %s\n", sender->name, rc_text());
+		kafka_broadcast_free(broadcast);
+		broadcast = NULL;
+		nap(100);
 	}
 	kafka_broadcast_free(broadcast);
 	return NULL;
+}
+
+/* Returns false unless every sender commits another transaction in time. */
+static bool await_commits(struct sender *senders)
+{
+	int64_t until_ms = system_now_ms() + 2 * SENT_WITHIN_MS;
+
+	for (int i = 0; i < SENDERS; i++) {
+		unsigned before = atomic_load(&senders[i].committed);
+
+		while (atomic_load(&senders[i].committed) == before) {
+			if (system_now_ms() > until_ms)
+				return false;
+			nap(5);
+		}
+	}
+	return true;
 }
 
 static void signal_own_broker(const char *name)
@@ -934,29 +974,42 @@ static void signal_own_broker(const char *name)
 	assert_int_equal(system(line), 0);
 }
 
+static void count_record(void *counts, const struct message *message)
+{
+	((unsigned *)counts)[message->value.ptr[0] - 'a']++;
+}
+
+/* No transaction stalls, and the log agrees with the outcome that each sender was given. */
 static void test_broker_fenced(void **state)
 {
 	struct sender senders[SENDERS] = { 0 };
+	unsigned records[SENDERS] = { 0 };
+	bool progressing;
 
 	(void)state;
 	atomic_store(&sending, true);
 	for (int i = 0; i < SENDERS; i++) {
-		senders[i].number = i;
+		senders[i].name = (char)('a' + i);
 		assert_int_equal(pthread_create(&senders[i].thread, NULL, send_on, &senders[i]), 0);
 	}
-	for (int i = 0; i < LAPSES; i++) {
-		nap(4000);
+	progressing = await_commits(senders);
+	for (int i = 0; i < LAPSES && progressing; i++) {
 		signal_own_broker("STOP");
 		nap(3600); /* longer than broker.session.timeout.ms in deploy/local/broker.sh */
 		signal_own_broker("CONT");
+		nap(2000); /* The controller fences the broker shortly after it resumes. */
+		progressing = await_commits(senders);
 	}
-	nap(4000);
 	atomic_store(&sending, false);
 	for (int i = 0; i < SENDERS; i++)
 		pthread_join(senders[i].thread, NULL);
+	assert_true(progressing);
+	read_output(count_record, records);
 	for (int i = 0; i < SENDERS; i++) {
-		assert_true(rc_ok(senders[i].rc));
+		unsigned committed = atomic_load(&senders[i].committed);
+
 		assert_in_range(senders[i].worst_ms, 1, SENT_WITHIN_MS);
+		assert_in_range(records[i], committed, committed + senders[i].unknown);
 	}
 }
 
