@@ -45,8 +45,8 @@ struct kafka_publisher {
 	struct watchdog watchdog;
 	struct kafka_producer producer;
 	bool open;
-	int32_t blamed;       /* the shard for whose sake the transaction fails; -1: none known */
-	bool failed;          /* librdkafka failed it, not we */
+	int32_t blamed;       /* the shard that caused the transaction to fail, or -1 if unknown */
+	bool failed;          /* whether the failure came from librdkafka */
 	uint64_t undelivered; /* the number of unacknowledged records in the transaction */
 	char id[TRANSACTIONAL_ID_BYTES]; /* the producer's */
 	int64_t looked_ms;               /* the fold thread's */
@@ -269,12 +269,12 @@ static enum transactional_error send_offsets(struct kafka_publisher *p,
 }
 
 /*
- * P4. Only a failed delivery before the end of the transaction was asked for is
- * known to leave it uncommitted; librdkafka then demands an abort. All else, and a
- * success seen through a shaken connection, leaves doubt.
+ * P4. librdkafka sends the commit request only after every record is delivered, so an undelivered
+ * record proves that the transaction was not committed.
  *
- * The commit request is sent once every record is delivered. From then on, a demand for an abort
- * proves nothing: the error may answer the retry of a request that succeeded.
+ * After any other failure, the outcome is unknown. This includes an abortable error, which may be
+ * the response to a retry of a commit request that succeeded. The outcome is also unknown if the
+ * commit succeeds after a connection has failed.
  */
 static enum publish_result commit(struct kafka_publisher *p)
 {
