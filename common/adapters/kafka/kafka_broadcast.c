@@ -191,9 +191,11 @@ struct rc kafka_broadcast_send(struct kafka_broadcast *broadcast, const struct o
 
 struct rc kafka_broadcast_sync(struct kafka_broadcast *broadcast, int64_t *last_offset)
 {
-	TRY(explain(broadcast, kafka_fail(rd_kafka_flush(broadcast->producer.client.rk,
-	                                                 KAFKA_CLUSTER_TIMEOUT_MS),
-	                                  "waiting for delivery")));
+	struct rc rc =
+		kafka_fail(rd_kafka_flush(broadcast->producer.client.rk, KAFKA_CLUSTER_TIMEOUT_MS),
+	                   "waiting for delivery");
+
+	TRY(explain(broadcast, rc_within(rc, "the transaction was not committed; try again")));
 	TRY(explain(broadcast, kafka_fail(broadcast->failed, "writing a record")));
 	if (broadcast->last != broadcast->sent || broadcast->last_offset < 0)
 		return rc_fail(RC_TRY_AGAIN, "the broker did not return the offset of the last "
@@ -255,8 +257,8 @@ struct rc kafka_broadcast_commit(struct kafka_broadcast *broadcast)
 		return rc;
 	if (ended)
 		return fail_fenced();
-	/* The commit request is sent once every record is delivered. From then on, an abortable
-	 * error may answer the retry of a request that succeeded. */
+	/* Only an undelivered record proves that no commit request was sent. Otherwise, the error
+	 * may be the response to a retry of a commit request that succeeded. */
 	if (abortable && broadcast->delivered < broadcast->sent) {
 		rc = rc_within(rc, "the transaction was aborted");
 		rc.code = RC_TRY_AGAIN;

@@ -235,10 +235,10 @@ static struct rc send_all(struct sender *s)
 		each_event(s, send_one);
 	if (rc_ok(s->status) && s->uncommitted)
 		s->status = commit(s);
-	return rc_within(
-		s->status,
-		"%u of %u events were sent; send all of them again, since duplicates are ignored",
-		s->result->sent, s->result->events);
+	return rc_within(s->status,
+	                 "Kafka confirmed %u of %u events; send all of them again, since "
+	                 "duplicates are ignored",
+	                 s->result->sent, s->result->events);
 }
 
 /* ---- outcomes ------------------------------------------------------------------------- */

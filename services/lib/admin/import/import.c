@@ -446,7 +446,7 @@ static struct rc run(struct importer *im, struct reference_rows *rows)
 	               "Rows: %u, events: %u, invalid records: %u", result->rows, result->events,
 	               result->invalid);
 	rc = apply(im, rows);
-	return rc_within(rc, "%u of %u events were sent, and it is safe to import again",
+	return rc_within(rc, "Kafka confirmed %u of %u events, and it is safe to import again",
 	                 result->sent, result->events);
 }
 
