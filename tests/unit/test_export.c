@@ -64,6 +64,18 @@ static void columns_can_be_selected(void **state)
 	           "columns: add format=csv or format=xlsx");
 }
 
+static void released_short_titles_remain(void **state)
+{
+	(void)state;
+	assert_str(download("alerts/company/all?format=csv&columns=kind,id",
+	                    "{'rows':[{'subject':{'kind':'order','id':'o-1'}},"
+	                    "{'scope':{'kind':'team','id':'t-1'}},{'name':'other'}]}"),
+	           "kind,id\norder,o-1\nteam,t-1\n,\n");
+	assert_str(download("lift?format=csv&columns=relative_ppm",
+	                    "{'rows':[{'conversion':{'relative_ppm':25000}}]}"),
+	           "relative_ppm\n2.5000\n");
+}
+
 static void cells_have_their_units(void **state)
 {
 	(void)state;
@@ -122,6 +134,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(columns_do_not_depend_on_rows),
 		cmocka_unit_test(columns_can_be_selected),
+		cmocka_unit_test(released_short_titles_remain),
 		cmocka_unit_test(cells_have_their_units),
 		cmocka_unit_test(every_download_has_a_layout),
 	};

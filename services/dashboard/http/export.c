@@ -150,17 +150,32 @@ static enum workbook_kind number_kind(const struct table_export *e, yyjson_val *
 	return aggregate_is_money(name) ? WORKBOOK_AMOUNT : WORKBOOK_INTEGER;
 }
 
-static yyjson_val *object_of(const struct table_export *e, yyjson_val *row, struct str parent)
+static yyjson_val *first_object_with(yyjson_val *row, struct str name)
 {
+	yyjson_obj_iter members = yyjson_obj_iter_with(row);
+
+	for (yyjson_val *key; (key = yyjson_obj_iter_next(&members)) != NULL;)
+		if (yyjson_obj_getn(yyjson_obj_iter_get_val(key), name.ptr, name.len))
+			return yyjson_obj_iter_get_val(key);
+	return NULL;
+}
+
+static yyjson_val *object_of(const struct table_export *e, yyjson_val *row,
+                             const struct column *column)
+{
+	struct str parent = column->parent;
+
 	if (str_eq_c(parent, "$"))
 		return e->response;
+	if (str_eq_c(parent, "*"))
+		return first_object_with(row, column->name);
 	return parent.ptr ? yyjson_obj_getn(row, parent.ptr, parent.len) : row;
 }
 
 static struct export_cell read_cell(const struct table_export *e, yyjson_val *row,
                                     const struct column *column)
 {
-	yyjson_val *object = object_of(e, row, column->parent);
+	yyjson_val *object = object_of(e, row, column);
 	yyjson_val *value = yyjson_obj_getn(object, column->name.ptr, column->name.len);
 	struct export_cell cell = { WORKBOOK_TEXT, yyjson_get_sint(value), document_string(value) };
 	/* A workbook stores dates as numbers, so that a spreadsheet can sort and filter them. */

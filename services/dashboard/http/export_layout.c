@@ -92,7 +92,7 @@ static const struct export_layout layouts[] = {
 	             "conversion.incremental_buyers revenue_per_customer/verdict "
 	             "revenue_per_customer.lift:money revenue_per_customer.lift_low:money "
 	             "revenue_per_customer.lift_high:money revenue_per_customer/relative_ppm "
-	             "revenue_per_customer.incremental_revenue:money" },
+	             "revenue_per_customer.incremental_revenue:money *.relative_ppm" },
 	{ view_coupons, .columns = "id " PROMOTION "signups coupons_issued redemption_ppm" },
 	{ view_support_fund,
 	  .columns = "month net fund_ppm earned:money spent:money remaining:money" },
@@ -110,7 +110,7 @@ static const struct export_layout layouts[] = {
 	  .columns = "alert_key name status severity value:measure limit:measure starts:date seq "
 	             "payee_id payee_name scope/kind scope/id scope/name final measure ratio "
 	             "subject/kind subject/id subject/name reason silenced_until acknowledged_by "
-	             "acknowledged_by_name" },
+	             "acknowledged_by_name *.kind *.id" },
 	{ view_leads, .columns = LEAD "step due:date since:date " LEAD_SOURCE },
 	{ view_open, .columns = LEAD "step due:date idle_since:date since:date " LEAD_SOURCE },
 	{ view_pipeline, .columns = OUTLOOK },

@@ -22,7 +22,9 @@ struct export_layout {
 	 * The members of a row, separated by spaces. A nested member a.b has the title b, and a/b has
 	 * the title a_b. The unit follows from aggregate_table.h or the suffix _ppm, unless it is given
 	 * as :money, :count, :date or :measure (the unit of the row's or the response's `measure`).
-	 * The column $.b repeats the member b of the response in every row.
+	 * The column $.b repeats the member b of the response in every row. The column *.b is the
+	 * member b of the first nested object that has it, because release 0.4.0 used the title b if a
+	 * file had only one of a/b and c/b.
 	 */
 	const char *columns;
 	enum export_rest rest;
