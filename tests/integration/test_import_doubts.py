@@ -177,27 +177,74 @@ def an_export_changes_its_tax_convention(im):
         "lines", "order_id", "product_id = desk\ntax_amount = {Tax}")
     net_prices = f"prices = net\n{orders}tax_amount = {{Tax}}"
     for price in (100, 120):
-        result = im.run(None, data=table("Order,Date,Seller,Product,Qty,Unit Price,Tax,Total",
-                                         f"t0,2020-12-02,Bo,desk,1,{price},20,120"))
+        answer = ("--answer", "tax_amount=yes") if price == 120 else ()
+        result = im.run(None, *answer, data=table(
+            "Order,Date,Seller,Product,Qty,Unit Price,Tax,Total",
+            f"t0,2020-12-02,Bo,desk,1,{price},20,120"))
         must(("prices = net" in result["proposed_mapping"]) == (price == 100), f"{result}")
     for mapping, headings, cells, right, wrong, verb in (
-            (orders, "Subtotal", "100", 100, 120, "includes"),
-            (orders, "Total", "120", 100, 120, "includes"),
-            (orders, "Total", "\uff11\uff12\uff10", 100, 120, "includes"),
-            (orders, "Shipping,Discount,Total", "5,-20,105", 100, 120, "includes"),
-            (orders, "Total Price,Grand Total", "100,120", 100, 120, "includes"),
-            (orders + "tax_amount = {Tax}", "Total", "120", 120, 100, "excludes"),
-            (net_prices, "Subtotal", "100", 120, 100, "excludes"),
-            (net_prices, "Price", "100", 120, 100, "excludes"),
-            (net_prices, "Net Price", "100", 120, 100, "excludes"),
-            (net_prices, "Qty,Price,Shipping,Discount", "4,30,5,20", 125, 105, "excludes"),
-            (lines + "amount = {amount}", "Qty,Price", "4,25", 100, 120, "includes"),
-            (lines + "gross_amount = {amount}", "Total", "120", 120, 100, "excludes")):
+            (orders, "Subtotal", "100", 100, 120, "include"),
+            (orders, "Total", "120", 100, 120, "include"),
+            (orders, "Total", "\uff11\uff12\uff10", 100, 120, "include"),
+            (orders, "Shipping,Discount,Total", "5,-20,105", 100, 120, "include"),
+            (orders, "Total Price,Grand Total", "100,120", 100, 120, "include"),
+            (orders + "tax_amount = {Tax}", "Total", "120", 120, 100, "exclude"),
+            (net_prices, "Subtotal", "100", 120, 100, "exclude"),
+            (net_prices, "Price", "100", 120, 100, "exclude"),
+            (net_prices, "Net Price", "100", 120, 100, "exclude"),
+            (net_prices, "Qty,Price,Shipping,Discount", "4,30,5,20", 125, 105, "exclude"),
+            (lines + "amount = {amount}", "Qty,Price", "4,25", 100, 120, "include"),
+            (lines + "gross_amount = {amount}", "Total", "120", 120, 100, "exclude")):
         result = im.run(mapping, data=table(f"{ORDERS},Tax,{headings}", *(
             f"t{n},2020-12-02,Bo,{amount},20,{cells}"
             for n, amount in enumerate((right, wrong, wrong)))))
-        found = re.findall(r'row (\d): the other columns .* "amount" (\w+) tax', result["stderr"])
+        found = re.findall(r'row (\d): "amount" appears to (\w+) tax', result["stderr"])
         must(found == [("3", verb)], f"{mapping}: {result}")
+
+
+def tax_is_checked_under_other_headings(im):
+    im.rejects(None, "Does Total include Tax", data=table(
+        "Order,Date,Seller,Price,Tax,Total", "h1,2020-12-02,Bo,100,20,200"))
+    for columns in ("Qty,Unit Price,Tax 10%", "Qty,Unit Price,GST", "Qty,Net Price,VAT",
+                    "Qty,Unit Price ex VAT,VAT", "ItemQuantity,ItemRate,Item Tax Amount"):
+        def export(total, columns=columns):
+            return table(f"Order,Date,Seller,{columns},Total", f"h1,2020-12-02,Bo,2,100,20,{total}")
+
+        # The file is ambiguous if its total equals the price, so the proposal must ask.
+        im.rejects(None, "Does Total include", data=export(200))
+        net = im.run(None, "--answer", "tax_amount=no", data=export(200))
+        answer = ("--answer", "tax_amount=yes") if columns.startswith("Item") else ()
+        gross = im.run(None, *answer, data=export(220))
+        for result, changed, verb in ((net, 220, "include"), (gross, 200, "exclude")):
+            must(pay_change(result) == {"Bo": 20} and "appears" not in result["stderr"], columns)
+            later = im.run(result["proposed_mapping"], data=export(changed))
+            must(f"appears to {verb} tax" in later["stderr"], f"{columns}: {later}")
+
+
+def stored_tax_is_reported_until_the_mapping_clears_it(im):
+    orders = "source = retaxed\n" + section("orders", ORDERS)
+    gross, net = (table(f"{ORDERS},Price,Tax", f"retaxed,2020-12-02,Bo,{total},200,20")
+                  for total in (220, 200))
+    im.applies(orders + "tax_amount = {Tax}", {"Bo": 20}, data=gross)
+    # Without a price or a tax column, only the stored order shows the change.
+    result = im.run(orders + "tax_amount = {Tax}",
+                    data=table(f"{ORDERS},Tax", "retaxed,2020-12-02,Bo,200,20"))
+    must("set tax_amount = 0" in result["stderr"], f"{result}")
+    result = im.run(orders, data=table(ORDERS, "retaxed,2020-12-02,Bo,200"))
+    must("stored tax_amount is still deducted" in result["stderr"], f"{result}")
+    for change in ({"Bo": -2}, {}):
+        result = im.applies(orders, change, data=net)
+        must("set tax_amount = 0" in result["stderr"], f"{result}")
+    result = im.applies(orders + "tax_amount = 0", {"Bo": 2}, data=net)
+    must("tax" not in result["stderr"], f"{result}")
+    result = im.run(orders, data=table(f"{ORDERS},Tax", "retaxed,2020-12-02,Bo,220,20"))
+    must("appears to include tax" in result["stderr"], f"{result}")
+
+
+def a_cost_is_not_a_net_price(im):
+    result = im.run(section("orders", ORDERS),
+                    data=table(f"{ORDERS},Cost,VAT", "c1,2020-12-02,Bo,100,80,20"))
+    must(pay_change(result) == {"Bo": 10} and "appears" not in result["stderr"], f"{result}")
 
 
 def a_journal_has_a_series_of_refunds(im):
@@ -262,6 +309,9 @@ def test():
         a_cancelled_sale_is_partly_reversed,
         a_sale_is_reassigned_or_replaced,
         an_export_changes_its_tax_convention,
+        tax_is_checked_under_other_headings,
+        stored_tax_is_reported_until_the_mapping_clears_it,
+        a_cost_is_not_a_net_price,
         a_journal_has_a_series_of_refunds,
         a_later_export_adds_a_won_stage,
     ))

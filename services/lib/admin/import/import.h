@@ -140,7 +140,7 @@ struct import_question {
 	struct str id, text, samples;
 	struct import_choice *choices;
 	unsigned choice_count, choice_capacity;
-	bool only_confirms; /* The line of the first choice changes no result. */
+	bool only_confirms; /* The first choice gives the same result as before this question. */
 };
 
 struct import_column {

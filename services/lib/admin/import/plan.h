@@ -50,6 +50,7 @@ struct plan {
 	const struct row *header;
 	struct str customer_key;
 	int64_t ordered_ms, amount_minor, unpaid_minor, inferred_minor, inferred_ms;
+	int64_t tax_minor, stored_amount_minor; /* The second is 0 for a new order. */
 	bool cancelled;
 };
 

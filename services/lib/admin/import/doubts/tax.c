@@ -2,11 +2,12 @@
 #include "services/lib/admin/import/doubts/tax.h"
 
 #include "common/domain/money.h"
+#include "services/lib/admin/import/proposal/money_headings.h"
 #include "services/lib/admin/import/proposal/profile.h"
+#include "services/lib/table/currency.h"
 
 #define TOLERANCE_MICROS (MICROS / 100)
 #define MAX_NUMBER_BYTES 128
-#define PAYMENT_WORDS "paid|payment|due|balance"
 
 struct tax_columns {
 	struct column_list tax, net, gross, quantity, unit_price, shipping, discount;
@@ -14,7 +15,9 @@ struct tax_columns {
 	bool has_warned;
 };
 
-static struct column_list find_columns(const struct source *source, const char *list)
+/* Returns the columns in the named list, or else the first one that `accepts` recognizes. */
+static struct column_list find_columns(const struct source *source, const char *list,
+                                       bool (*accepts)(struct str heading))
 {
 	const struct sheet_row *header = &source->rows.header;
 	struct column_list found = { .count = 0 };
@@ -22,18 +25,10 @@ static struct column_list find_columns(const struct source *source, const char *
 	for (unsigned i = 0; i < header->count && found.count < MAPPING_MAX_FALLBACKS; i++)
 		if (profile_rank(list, header->cells[i].text))
 			found.columns[found.count++] = i;
+	for (unsigned i = 0; accepts && i < header->count && !found.count; i++)
+		if (accepts(header->cells[i].text))
+			found.columns[found.count++] = i;
 	return found;
-}
-
-static bool may_be_price(struct str heading)
-{
-	static const char *const others[] = { "gross", "tax_amount", "shipping_amount", "discount",
-		                              "quantity" };
-
-	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
-		if (profile_rank(others[i], heading))
-			return false;
-	return !list_occurs_in(STR(PAYMENT_WORDS), heading);
 }
 
 static struct tax_columns *columns_of(struct source *source, struct arena *arena)
@@ -41,17 +36,17 @@ static struct tax_columns *columns_of(struct source *source, struct arena *arena
 	if (!source->tax_columns) {
 		source->tax_columns = arena_alloc(arena, sizeof(*source->tax_columns));
 		*source->tax_columns = (struct tax_columns){
-			.tax = find_columns(source, "tax_amount"),
-			.net = find_columns(source, "net"),
-			.gross = find_columns(source, "gross"),
-			.quantity = find_columns(source, "quantity"),
-			.unit_price = find_columns(source, "unit_price"),
-			.shipping = find_columns(source, "shipping_amount"),
-			.discount = find_columns(source, "discount"),
+			.tax = find_columns(source, "tax_amount", heading_is_tax_amount),
+			.net = find_columns(source, "net", NULL),
+			.gross = find_columns(source, "gross", NULL),
+			.quantity = find_columns(source, "quantity", heading_is_quantity),
+			.unit_price = find_columns(source, "unit_price", NULL),
+			.shipping = find_columns(source, "shipping_amount", NULL),
+			.discount = find_columns(source, "discount", NULL),
 		};
 		for (unsigned i = 0; i < source->rows.header.count; i++)
 			source->tax_columns->may_be_price[i] =
-				may_be_price(source->rows.header.cells[i].text);
+				heading_may_be_price(source->rows.header.cells[i].text);
 	}
 	return source->tax_columns;
 }
@@ -137,73 +132,106 @@ static bool price_explains(const struct row *row, const struct tax_columns *colu
 	return false;
 }
 
-/* Returns NULL if the row agrees with the mapping. A price can itself include tax, so a price that
- * equals the amount is a contradiction only under `prices = net`. */
-static const char *find_contradiction(const struct row *row, const struct tax_columns *columns,
-                                      const struct row_value *value, bool deducts_tax)
-{
-	money_wide tax = column_micros(row, &columns->tax, 0), amount;
-
-	if (tax <= 2 * TOLERANCE_MICROS)
-		return NULL;
-	amount = magnitude_micros(row, &value->cell);
-	if (!deducts_tax) {
-		bool includes_tax = has_price(row, columns, amount - tax) ||
-		                    (reaches_total(row, columns, amount, tax) &&
-		                     !profile_rank("gross", value->heading));
-
-		return includes_tax ? "includes tax, but the mapping counts all of it as revenue"
-		                    : NULL;
-	}
-	if (any_matches(row, &columns->gross, amount + tax))
-		return "excludes tax, but the mapping deducts the tax from it";
-	if (row->importer->mapping.policies[POLICY_PRICES] == PRICES_NET &&
-	    !price_explains(row, columns, value, amount - tax) &&
-	    price_explains(row, columns, value, amount))
-		return "excludes tax if the prices are still net, but the mapping deducts the tax";
-	return NULL;
-}
-
-static void check_row(const struct row *row, enum import_field field, bool deducts_tax)
-{
-	struct importer *im = row->importer;
-	struct tax_columns *columns = columns_of(row->link->binding->source, im->session->memory);
-	const struct row_value *value = row->values[field];
-	const char *contradiction;
-
-	if (columns->has_warned || !value || !value->heading.ptr)
-		return;
-	contradiction = find_contradiction(row, columns, value, deducts_tax);
-	if (!contradiction)
-		return;
-	columns->has_warned = true;
-	findings_warning(&im->result->findings, row_location(row, &im->batch),
-	                 "the other columns show that \"%.*s\" %s; correct the mapping",
-	                 STR_ARG(value->heading), contradiction);
-}
-
-static bool maps_tax(const struct row *row)
+static bool row_maps_tax(const struct row *row)
 {
 	return row_maps(row, FLD_TAX_AMOUNT) || row_maps(row, FLD_TAX_RATE);
 }
 
+static bool maps_tax(const struct plan *plan)
+{
+	for (const struct row *row = plan->rows; row; row = row->next)
+		if (row_maps_tax(row))
+			return true;
+	return false;
+}
+
+static money_wide tax_micros(const struct row *row, const struct tax_columns *columns)
+{
+	const struct row_value *mapped = row->values[FLD_TAX_AMOUNT];
+
+	return mapped && mapped->heading.ptr ? magnitude_micros(row, &mapped->cell)
+	                                     : column_micros(row, &columns->tax, 0);
+}
+
+static money_wide stored_micros(const struct plan *plan)
+{
+	money_wide micros = (money_wide)plan->stored_amount_minor * MICROS;
+
+	for (unsigned n = currency_decimals(plan->currency); n > 0; n--)
+		micros /= 10;
+	return micros;
+}
+
+static bool includes_tax(const struct plan *plan, const struct row *row,
+                         const struct tax_columns *columns, const struct row_value *value)
+{
+	money_wide tax = tax_micros(row, columns), amount = magnitude_micros(row, &value->cell);
+
+	return has_price(row, columns, amount - tax) ||
+	       (!plan->tax_minor && matches(stored_micros(plan), amount - tax)) ||
+	       (reaches_total(row, columns, amount, tax) &&
+	        !profile_rank("gross", value->heading)) ||
+	       (price_explains(row, columns, value, amount - tax) &&
+	        !price_explains(row, columns, value, amount));
+}
+
+/* A price can itself include tax, so a price that equals the amount is evidence only under
+ * `prices = net`, or if the deducted tax is left over from an earlier import. */
+static bool excludes_tax(const struct plan *plan, const struct row *row,
+                         const struct tax_columns *columns, const struct row_value *value)
+{
+	money_wide tax = tax_micros(row, columns), amount = magnitude_micros(row, &value->cell);
+
+	if (any_matches(row, &columns->gross, amount + tax) ||
+	    matches(stored_micros(plan), amount + tax))
+		return true;
+	return (row->importer->mapping.policies[POLICY_PRICES] == PRICES_NET || !maps_tax(plan)) &&
+	       !price_explains(row, columns, value, amount - tax) &&
+	       price_explains(row, columns, value, amount);
+}
+
+static const char *advice(const struct row *row, bool deducts_tax)
+{
+	if (row_is_header(row))
+		return deducts_tax ? "set tax_amount = 0" : "map the tax as tax_amount";
+	return deducts_tax ? "map it as amount instead of gross_amount"
+	                   : "map it as gross_amount, and the tax as tax_amount";
+}
+
+static void check_row(const struct plan *plan, const struct row *row, enum import_field field,
+                      bool deducts_tax)
+{
+	struct importer *im = row->importer;
+	struct tax_columns *columns = columns_of(row->link->binding->source, im->session->memory);
+	const struct row_value *value = row->values[field];
+
+	if (columns->has_warned || !value || !value->heading.ptr ||
+	    tax_micros(row, columns) <= 2 * TOLERANCE_MICROS)
+		return;
+	if (deducts_tax ? !excludes_tax(plan, row, columns, value)
+	                : !includes_tax(plan, row, columns, value))
+		return;
+	columns->has_warned = true;
+	findings_warning(&im->result->findings, row_location(row, &im->batch),
+	                 "\"%.*s\" appears to %s; if so, %s", STR_ARG(value->heading),
+	                 deducts_tax ? "exclude tax, but tax is deducted from it"
+	                             : "include tax, but all of it counts as revenue",
+	                 advice(row, deducts_tax));
+}
+
 void tax_check(const struct plan *plan)
 {
-	bool has_tax = false;
-
 	if (!plan->header || plan->record->invalid)
 		return;
-	for (const struct row *row = plan->rows; row; row = row->next)
-		has_tax |= maps_tax(row);
 	/* If the order has a total, that total decides whether its lines include tax. */
 	for (const struct row *row = plan->rows; row; row = row->next) {
 		if (row_is_header(row)) {
-			check_row(row, FLD_AMOUNT, has_tax);
+			check_row(plan, row, FLD_AMOUNT, plan->tax_minor != 0);
 		} else if (row_section(row) == SECTION_LINES && !plan->header->values[FLD_AMOUNT]) {
 			bool is_gross = !row->values[FLD_AMOUNT];
 
-			check_row(row, is_gross ? FLD_GROSS_AMOUNT : FLD_AMOUNT,
-			          is_gross && maps_tax(row));
+			check_row(plan, row, is_gross ? FLD_GROSS_AMOUNT : FLD_AMOUNT,
+			          is_gross && row_maps_tax(row));
 		}
 	}
 }

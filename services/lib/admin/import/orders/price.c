@@ -267,11 +267,32 @@ static void warn_if_repeated(const struct plan *plan, const struct row *header)
 				"order lines, map the amount in [lines]");
 }
 
+/* An unmapped charge keeps its stored value, which may not apply to a new amount. */
+static void warn_if_kept(const struct plan *plan, const struct row *header, enum import_field field,
+                         int64_t charge_minor)
+{
+	if (charge_minor && !row_maps(header, field))
+		findings_warning(
+			&plan->importer->result->findings, STR(""),
+			"the amount of order %.*s changes, but its stored %s is still "
+			"deducted; map that field, or set it to 0 if the amount excludes it",
+			STR_ARG(plan->record->id), import_fields[field].name);
+}
+
 static void read_charges(const struct plan *plan, const struct row *header,
                          const struct file_lines *lines, struct order_created *order)
 {
+	bool has_new_amount = header->values[FLD_AMOUNT] &&
+	                      llabs(row_amount_minor(header, FLD_AMOUNT, plan->currency)) -
+	                                      lines->prepaid_minor !=
+	                              order->amount_minor;
+
 	if (lines->count && lines->items[0].line.has_line_tax_amount_minor)
 		order->tax_amount_minor = sum_taxes(&order->lines);
+	else if (has_new_amount)
+		warn_if_kept(plan, header, FLD_TAX_AMOUNT, order->tax_amount_minor);
+	if (has_new_amount)
+		warn_if_kept(plan, header, FLD_SHIPPING_AMOUNT, order->shipping_amount_minor);
 	order->tax_amount_minor =
 		read_charge(plan, header, FLD_TAX_AMOUNT, order->tax_amount_minor);
 	order->shipping_amount_minor =
@@ -322,6 +343,8 @@ void price_read(struct plan *plan, const struct row *header, const struct file_l
 		                 "order, map the amount in [lines]",
 		                 STR_ARG(plan->record->id), STR_ARG(stored.items[0].product_id));
 	read_charges(plan, header, lines, order);
+	plan->tax_minor = order->tax_amount_minor;
+	plan->stored_amount_minor = order->amount_minor;
 	if (has_amount)
 		order->amount_minor = llabs(amount_minor) > lines->prepaid_minor
 		                              ? llabs(amount_minor) - lines->prepaid_minor

@@ -5,19 +5,10 @@
 
 #include "common/domain/money.h"
 #include "services/lib/admin/import/mapping.h"
+#include "services/lib/admin/import/proposal/money_headings.h"
 
-#define DISCOUNT_WORDS "disc|rebate|rabatt|descuento|desconto|remise|\u6298\u6263|\u4f18\u60e0"
-#define TAX_WORDS "tax|vat|gst|mwst|steuer|\u7a0e"
-#define SHIPPING_WORDS \
-	"shipping|freight|postage|deliveryfee|deliverycharge|versand|\u8fd0\u8d39|\u90ae\u8d39"
 #define REFUND_WORDS "refund|return|chargeback|credited|\u9000\u6b3e|\u9000\u8d27"
 #define OTHER_WORDS "split|exchangerate|fxrate"
-#define RATE_WORDS "%|pct|percent|rate|\u7387"
-/* With one of these, a heading names something else, as in "Tax ID" or "Total excl. VAT". */
-#define UNRELATED_WORDS                                                                            \
-	"code|zip|phone|days|time|number|taxid|vatid|vatno|taxable|excl|incl|before|after|pretax|" \
-	"vation|private|discontinued|discounted|customer|returning|address|\u542b\u7a0e|"          \
-	"\u7a0e\u53f7"
 #define TEXT_WORDS "name|method|street|city|reason|date|status|type|note|tracking|orderid"
 #define TOLERANCE (MICROS / 50)
 
@@ -31,17 +22,10 @@ struct formula {
 
 /* ---- columns ---- */
 
-static bool mentions(const struct column *column, struct str words)
-{
-	return list_occurs_in(words, column->key) &&
-	       !list_occurs_in(STR(UNRELATED_WORDS), column->key) &&
-	       !profile_rank("amount", column->heading);
-}
-
 static bool is_about(const struct draft *d, unsigned index, struct str words)
 {
 	return draft_is_unused(d, index, COLUMN_NUMBER) &&
-	       mentions(&d->profile.columns[index], words);
+	       heading_mentions(d->profile.columns[index].heading, words);
 }
 
 static bool is_zero(const struct column *column)
@@ -49,20 +33,18 @@ static bool is_zero(const struct column *column)
 	return !column->largest_micros && column->value_count == 1 && column->filled;
 }
 
-/* "Tax 5%" is an amount, whereas "Tax %" is a rate. */
 static bool is_rate(const struct column *column)
 {
-	return column->has_percent_sign ||
-	       (list_occurs_in(STR(RATE_WORDS), column->heading) &&
-	        !list_occurs_in(STR("0|1|2|3|4|5|6|7|8|9"), column->heading));
+	return column->has_percent_sign || heading_is_rate(column->heading);
 }
 
-/* Prefers an amount to a rate. A column of zeros is left to pricing_review_unused(). */
+/* Prefers a charge to a rate or a net amount. pricing_review_unused() handles columns of zeros. */
 static bool is_better_charge(const struct draft *d, unsigned column, unsigned best,
                              struct str words)
 {
 	return is_about(d, column, words) && !is_zero(&d->profile.columns[column]) &&
-	       (best == NO_COLUMN || is_rate(&d->profile.columns[best]));
+	       (best == NO_COLUMN || is_rate(&d->profile.columns[best]) ||
+	        heading_excludes_tax(d->profile.columns[best].heading));
 }
 
 static unsigned find_charge(const struct draft *d, struct str words)
@@ -179,6 +161,43 @@ static bool has_larger_total(const struct profile *p, const struct pricing *c, s
 	return false;
 }
 
+static bool explains_with_price(const struct profile *p, const struct pricing *c, bool with_tax)
+{
+	for (unsigned n = 0; n < 4 * DISCOUNT_FORMS; n++)
+		if (explains(p, c,
+		             &(struct formula){ n % 2 ? c->unit_price : NO_COLUMN, n / 4, with_tax,
+		                                n % 4 >= 2 }))
+			return true;
+	return false;
+}
+
+/* Returns true if a price or subtotal under any heading explains the amount. */
+static bool has_price(const struct profile *p, const struct pricing *c, bool with_tax)
+{
+	struct pricing other = *c;
+
+	for (unsigned i = 0; i < p->column_count && other.quantity == NO_COLUMN; i++)
+		if (heading_is_quantity(p->columns[i].heading))
+			other.quantity = i;
+	for (other.unit_price = 0; other.unit_price < p->column_count; other.unit_price++) {
+		const struct column *column = &p->columns[other.unit_price];
+
+		if (other.unit_price != c->amount && column->type == COLUMN_NUMBER &&
+		    heading_may_be_price(column->heading) &&
+		    explains_with_price(p, &other, with_tax))
+			return true;
+	}
+	return false;
+}
+
+/* If a total equals the price, either the price includes tax or the total excludes it. Without a
+ * quantity column, the total can also be a multiple of the price. */
+static bool may_exclude_tax(const struct profile *p, const struct pricing *c)
+{
+	return !has_price(p, c, true) &&
+	       (has_price(p, c, false) || (c->unit_price != NO_COLUMN && c->quantity == NO_COLUMN));
+}
+
 /* ---- questions ---- */
 
 static enum discount_form choose_discount(struct draft *d, const struct pricing *c)
@@ -225,21 +244,30 @@ static const char *rate_template(const struct draft *d, unsigned index)
 static bool includes_charge(struct draft *d, const struct pricing *c, unsigned column,
                             const char *field)
 {
+	const struct profile *p = &d->profile;
+	bool is_likely;
+
 	if (column == NO_COLUMN || is_named(d, c->amount, "net"))
 		return false;
-	if (is_named(d, c->amount, "gross") && is_named(d, column, field) &&
-	    !is_rate(&d->profile.columns[column]))
+	is_likely = is_named(d, c->amount, "gross") && is_named(d, column, field) &&
+	            !is_rate(&p->columns[column]);
+	if (is_likely && (column != c->tax || !may_exclude_tax(p, c)))
 		return true;
 	draft_question(d, field, column,
 	               DRAFT_TEXT(d, "Does %s include %s, which earns no commission?",
 	                          draft_heading(d, c->amount), draft_heading(d, column)));
-	draft_choice(d, "no", "No", NULL, "");
-	if (column == c->tax && is_rate(&d->profile.columns[column]))
+	/* Scheduled imports from before an upgrade assume the first choice. */
+	d->question.only_confirms = is_likely;
+	if (!is_likely)
+		draft_choice(d, "no", "No", NULL, "");
+	if (column == c->tax && is_rate(&p->columns[column]))
 		draft_choice(d, "yes", "Yes, so the amount is a gross_amount", "lines",
 		             DRAFT_TEXT(d, "tax_rate = %s", rate_template(d, column)));
 	else
 		draft_choice(d, "yes", "Yes", "orders",
 		             DRAFT_TEXT(d, "%s = {%s}", field, draft_heading(d, column)));
+	if (is_likely)
+		draft_choice(d, "no", "No", NULL, "");
 	return str_eq_c(draft_ask(d), "yes");
 }
 
@@ -328,7 +356,7 @@ static void relate_to_amount(struct draft *d, struct pricing *c)
 	if (!formula.with_shipping &&
 	    (is_explained || is_net || !includes_charge(d, c, c->shipping, "shipping_amount")))
 		c->shipping = NO_COLUMN;
-	if (formula.with_tax) {
+	if (formula.with_tax || (c->tax != NO_COLUMN && has_price(&d->profile, c, true))) {
 		mark_explained(d, STR(TAX_WORDS));
 		buf_put_lit(&d->settings, "prices = net\n");
 	}
@@ -465,9 +493,9 @@ static bool could_affect_pay(const struct draft *d, unsigned column)
 	if (!draft_is_unused(d, column, COLUMN_NUMBER) && !could_gain_amounts(d, column))
 		return false;
 	return is_named(d, column, "ledger_side") ||
-	       mentions(&d->profile.columns[column],
-	                STR(DISCOUNT_WORDS "|" TAX_WORDS "|" SHIPPING_WORDS "|" REFUND_WORDS
-	                                   "|" OTHER_WORDS));
+	       heading_mentions(d->profile.columns[column].heading,
+	                        STR(DISCOUNT_WORDS "|" TAX_WORDS "|" SHIPPING_WORDS "|" REFUND_WORDS
+	                                           "|" OTHER_WORDS));
 }
 
 unsigned pricing_review_unused(struct draft *d)
