@@ -526,7 +526,8 @@ def must_lead_to_channels(reader: Reader, company: Company, month: str) -> None:
         browser.click("By channel")
         browser.until(lambda: browser.run(COLUMN, "Channel"), "no channels")
         browser.sees(f"Total {money(whole)}")
-        parts = amounts(browser, "Collected")
+        # A payee's breakdown opens by channel, so the click reloads a table that is already shown.
+        parts = browser.until(lambda: amounts(browser, "Collected"), "no amounts")
         must(sum(parts) == whole, f"{kind} {one}: {parts}, not {whole}")
         browser.click_at("//tbody//a")
         browser.sees("Last updated", f": {money(parts[0])} of {money(whole)}")
