@@ -110,11 +110,12 @@ static void check_unreached(struct closing *c, const struct statement_issued *st
 	struct unreached_pay pay = statement_unreached_pay(c->snapshot, &c->preview, statement);
 
 	if (pay.month.ptr)
-		ADD_ISSUE(c, CLOSE_GUARANTEE_NOT_RECALCULATED, statement->payee_id,
-		          pay.amount_minor,
-		          "on the statement of %s was due in %.*s or later months whose guarantees "
-		          "can no longer be recalculated: add an adjustment if it changes a top-up",
-		          closing_label(c, STR("payee"), statement->payee_id), STR_ARG(pay.month));
+		ADD_ISSUE(
+			c, CLOSE_GUARANTEE_NOT_RECALCULATED, statement->payee_id, pay.amount_minor,
+			"on the statement of %s was due in %.*s or later months whose guarantees "
+			"can no longer be recalculated: if it changes a top-up, add an adjustment "
+			"in a month without a top-up",
+			closing_label(c, STR("payee"), statement->payee_id), STR_ARG(pay.month));
 }
 
 /* Returns what the sales before the go-live month earn in a window that is paid at its end. */
