@@ -30,13 +30,6 @@ struct shared_places contest_places_at(const struct contest_defined *contest,
 	return (struct shared_places){ first, end - first, sum_minor };
 }
 
-struct str contest_tie_measure(const struct contest_defined *contest)
-{
-	if (str_eq(contest->ties, STR("pooled")))
-		return str_of(NULL, 0);
-	return str_eq(contest->measure, STR("net")) ? STR("collected") : contest->measure;
-}
-
 /* Leftover minor units go to the lowest IDs. */
 struct contest_rank contest_rank_at(const struct contest_defined *contest,
                                     const struct contest_entry_list *entries, uint32_t index)

@@ -23,8 +23,6 @@ struct shared_places {
 /* Returns the places that an entry shares in a pooled tie, or otherwise only its own place. */
 struct shared_places contest_places_at(const struct contest_defined *,
                                        const struct contest_entry_list *, uint32_t index);
-/* Returns the aggregate whose latest change decides a tie. It is absent if ties are pooled. */
-struct str contest_tie_measure(const struct contest_defined *);
 /* Returns the rank and prize of one entry of a sorted list. The streak is left at 0. */
 struct contest_rank contest_rank_at(const struct contest_defined *,
                                     const struct contest_entry_list *, uint32_t index);

@@ -288,11 +288,18 @@ int32_t replay_partition(const struct replay *r, const struct entity *entity, st
 	return entity_partition(entity, id, r->partitions);
 }
 
-const struct cell *replay_entity(struct replay *r, const struct entity *entity, struct str id)
+const struct cell *replay_loaded_cell(struct replay *r, const struct entity *entity, struct str id)
 {
 	struct shard *s = &r->shards[replay_partition(r, entity, id)];
 	struct cell_name name = cell_name(entity, id);
 	const struct cell *cell = cache_get(&s->cache, &name);
 
-	return cell_is_held(cell) ? cell : NULL;
+	return cell->loaded ? cell : NULL;
+}
+
+const struct cell *replay_entity(struct replay *r, const struct entity *entity, struct str id)
+{
+	const struct cell *cell = replay_loaded_cell(r, entity, id);
+
+	return cell && cell_is_held(cell) ? cell : NULL;
 }

@@ -78,6 +78,8 @@ const struct process_stats *replay_stats(const struct replay *);
 /* Calls for each entity of the shard that Redis would hold. */
 typedef void replay_entity_fn(void *self, int32_t partition, const struct cell *);
 void replay_entities(const struct replay *, int32_t partition, replay_entity_fn *, void *self);
+/* Returns the entity's cell if any input has referred to it, even if the entity is now empty. */
+const struct cell *replay_loaded_cell(struct replay *, const struct entity *, struct str id);
 /* The entity, or NULL where Redis would hold none. Its shard follows from its owner. */
 const struct cell *replay_entity(struct replay *, const struct entity *, struct str id);
 /* The shard that owns the entity. */

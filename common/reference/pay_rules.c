@@ -7,8 +7,6 @@
 #include "common/base/id_map.h"
 #include "common/reference/store.h"
 
-#define UNIT_LEVELS 3
-
 bool reference_store_has_awards(const struct reference_store *store)
 {
 	return store->of_kind[KIND_CONTEST].count || store->of_kind[KIND_POOL].count;
@@ -23,23 +21,28 @@ static const void *span_record(const struct reference *ref, const struct timelin
 	return timeline_at(timeline, ref->pin, start_ms > from_ms ? start_ms : from_ms);
 }
 
-const struct contest_defined *reference_next_unfinished_contest(const struct reference *ref,
-                                                                int64_t at_ms, unsigned *cursor)
+bool reference_has_contest_on(const struct reference *ref, struct str measure, int64_t from_ms)
 {
 	const struct timelines *contests = &ref->store->of_kind[KIND_CONTEST];
-	const struct contest_defined *contest = NULL;
 
-	for (; !contest && *cursor < contests->count; ++*cursor)
-		for (unsigned i = 0; !contest && i < contests->items[*cursor]->span_count; i++)
-			contest = span_record(ref, contests->items[*cursor], i, at_ms);
-	return contest;
+	for (unsigned n = 0; n < contests->count; n++)
+		for (unsigned i = 0; i < contests->items[n]->span_count; i++) {
+			const struct contest_defined *contest =
+				span_record(ref, contests->items[n], i, from_ms);
+
+			if (contest && (!measure.ptr || str_eq(contest->measure, measure)))
+				return true;
+		}
+	return false;
 }
 
-/* Returns the parent that all records of a person or unit name, or else an absent ID. */
-static struct str only_parent(const struct reference *ref, enum kind kind, struct str id)
+/* Adds the parents that the records of a person or unit name. Returns true if the records agree. */
+static bool add_parents(const struct reference *ref, enum kind kind, struct str id,
+                        struct str_list *ids, struct arena *arena)
 {
 	const struct timeline *timeline = store_find(ref->store, kind, id);
-	struct str only = { NULL, 0 };
+	const struct str *previous = NULL;
+	bool agree = true;
 
 	for (unsigned i = 0; timeline && i < timeline->span_count; i++) {
 		const struct span *span = &timeline->spans[i];
@@ -47,23 +50,30 @@ static struct str only_parent(const struct reference *ref, enum kind kind, struc
 		for (unsigned v = 0; v < span->count && span->versions[v].offset <= ref->pin; v++) {
 			const struct person_defined *person = span->versions[v].record;
 			const struct unit_defined *unit = span->versions[v].record;
-			struct str parent = kind == KIND_PERSON ? person->team_id : unit->parent_id;
+			const struct str *parent =
+				kind == KIND_PERSON ? &person->team_id : &unit->parent_id;
 
-			if (!parent.ptr || (only.ptr && !str_eq(only, parent)))
-				return str_of(NULL, 0);
-			only = parent;
+			agree &= !previous || str_eq(*previous, *parent);
+			previous = parent;
+			if (!parent->ptr || str_list_has(ids, *parent))
+				continue;
+			ARENA_ROOM(arena, ids->items, ids->count, ids->room);
+			ids->items[ids->count++] = *parent;
 		}
 	}
-	return only;
+	return agree;
 }
 
-bool reference_always_in_unit(const struct reference *ref, struct str payee_id, struct str unit_id)
+struct unit_history reference_unit_history(const struct reference *ref, struct str payee_id,
+                                           struct arena *arena)
 {
-	struct str id = only_parent(ref, KIND_PERSON, payee_id);
+	struct unit_history history = { 0 };
 
-	for (unsigned level = 1; level < UNIT_LEVELS && id.len && !str_eq(id, unit_id); level++)
-		id = only_parent(ref, KIND_UNIT, id);
-	return str_eq(id, unit_id);
+	history.moved = !add_parents(ref, KIND_PERSON, payee_id, &history.ids, arena);
+	for (uint32_t i = 0; i < history.ids.count; i++)
+		if (!add_parents(ref, KIND_UNIT, history.ids.items[i], &history.ids, arena))
+			history.moved = true;
+	return history;
 }
 
 static bool accepts_level(const struct int_list *levels, int64_t level)

@@ -11,12 +11,17 @@
 
 /* Returns true if a contest or pool was ever published. Only tools may use it: it has no pin. */
 bool reference_store_has_awards(const struct reference_store *);
-/* Iterates like reference_next_contest(), but includes contests that begin later, because a contest
- * counts the whole period in which it begins. */
-const struct contest_defined *reference_next_unfinished_contest(const struct reference *,
-                                                                int64_t at_ms, unsigned *cursor);
-/* Returns true if every record that was ever published places the person within the unit. */
-bool reference_always_in_unit(const struct reference *, struct str payee_id, struct str unit_id);
+/* Returns true if a contest on the measure is effective at this time or later. An absent measure
+ * matches every contest. */
+bool reference_has_contest_on(const struct reference *, struct str measure, int64_t from_ms);
+
+/* The units in which any record that was ever published places a person. */
+struct unit_history {
+	struct str_list ids;
+	bool moved; /* If this is false, the person has always been in all of these units. */
+};
+struct unit_history reference_unit_history(const struct reference *, struct str payee_id,
+                                           struct arena *);
 /* Returns the sorted IDs of the people in a team. An empty list of levels accepts every level. */
 struct str_list reference_team_members(const struct reference *, struct str team_id,
                                        const struct int_list *levels, int64_t at_ms,

@@ -87,6 +87,8 @@ struct verdict on_adjustment(const struct event *event, struct view *view,
 		.amount_minor = made->amount_minor,
 		.currency = made->currency,
 		.reason = made->reason,
+		.has_time_ms = true,
+		.time_ms = event->time_ms,
 	};
 	int32_t day = business_day(ref, event->time_ms);
 

@@ -147,10 +147,9 @@ const struct worker commissions_worker = {
 	.entries = entries,
 	.entities = (const struct entity *const[]){ &pay_entity, &totals_entity, &activity_entity,
 	                                            &adjustment_entity, &guarantee_entity, NULL },
-	.outputs =
-		(const struct output *const[]){ &commissions_accrued, &commissions_clawed_back,
-	                                        &commissions_bonuses, &commissions_statements,
-	                                        &commissions_measures, &score_change_output, NULL },
+	.outputs = (const struct output *const[]){ &commissions_accrued, &commissions_clawed_back,
+	                                           &commissions_bonuses, &commissions_statements,
+	                                           &commissions_measures, NULL },
 	.keys = keys,
 	.reads_more = reads_voided_month,
 	.check = check_alone,

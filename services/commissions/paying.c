@@ -38,19 +38,10 @@ void paying_count(const struct paying *p, int64_t time_ms, int32_t day,
 		.ranked = reference_boards(p->ref).measures != 0,
 		.counts = p->prize ? &(struct figures){ .prizes_minor = amount_minor } : NULL,
 	};
-	struct scored_record scored = { .ranked = MONEY_COMMISSION,
-		                        .day = day,
-		                        .time_ms = time_ms,
-		                        .payees = payee,
-		                        .values = &amount_minor,
-		                        .count = 1 };
 
 	measure_whole(&change, whole, amount_minor, &sink);
-	if (paying_partner(p->ref, p->payee_id).ptr)
-		return;
-	measure_shares(&change, payee, &amount_minor, 1, &sink);
-	if (!p->prize)
-		rules_of(p->ref)->send_score_changes(p->ref, &scored, p->out);
+	if (!paying_partner(p->ref, p->payee_id).ptr)
+		measure_shares(&change, payee, &amount_minor, 1, &sink);
 }
 
 void paying_index(const struct paying *p, const struct months *months, struct str id)

@@ -11,12 +11,8 @@
 #include "services/commissions/guarantee.h"
 #include "services/commissions/paying.h"
 #include "services/shared/features.h"
-#include "services/shared/score_changes.h"
 
 struct rules {
-	/* Contests */
-	score_changes_fn *send_score_changes;
-
 	/* Months */
 	int32_t (*payable_day)(const struct reference *);
 	struct months (*months)(const struct reference *, int32_t earned_day, int32_t cause_day);
@@ -52,7 +48,6 @@ struct rules {
 
 /* clang-format off */
 #define CURRENT_RULES \
-	.send_score_changes = score_changes_send, \
 	.payable_day = reference_payable_day, \
 	.months = months_when_due, \
 	.correction_day = correction_day, \

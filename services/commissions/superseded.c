@@ -50,7 +50,7 @@ static struct slice_key v5_next_slice(const struct paying *p, const struct total
 static void v5_post_bonus(struct paying *p, const struct months *months, struct bonus_posted *bonus,
                           const struct bonus_cause *cause)
 {
-	if (str_eq(bonus->kind, STR("activity")))
+	if (!str_eq(bonus->kind, STR("units")))
 		bonus->has_time_ms = false;
 	bonus->award = NULL;
 	bonus_post(p, months, bonus, cause);
@@ -168,7 +168,6 @@ static struct verdict v1_skip_activity(const struct event *event, struct arena *
 
 /* clang-format off */
 #define VERSION_5 CURRENT_RULES, \
-	.send_score_changes = score_changes_omit, \
 	.months = v5_months, \
 	.calendar = v5_calendar, \
 	.next_slice = v5_next_slice, \

@@ -58,6 +58,10 @@ static const struct redis_key keys[] = {
 	{ "opportunity.customers:<opportunity_id>", "sorted set",
 	  "the customers that have an opportunity with this ID. Every score is 1",
 	  STR_INIT("opportunity.customers:"), NULL },
+	{ "visits.payee:<payee_id>:<month>", "sorted set",
+	  "the visits that were counted during a contest on visits, including those voided later. "
+	  "A member is `<customer_key>:visit/<visit_id>`, and every score is 1",
+	  STR_INIT("visits.payee:"), NULL },
 	{ UNINDEXED_KEY("leads") },
 	{ "open:leads", "sorted set",
 	  "the open leads, scored by the time of their latest activity. A member is "
@@ -129,8 +133,7 @@ const struct worker leads_worker = {
 	.outputs = (const struct output *const[]){ &figures_output, &leads_turns, &leads_activities,
 	                                           &leads_signals, &leads_rulings, &leads_allowed,
 	                                           &suppressed_output, &lift_output,
-	                                           &campaign_change_output, &score_change_output,
-	                                           NULL },
+	                                           &campaign_change_output, NULL },
 	.keys = keys,
 	.on_timer = on_timer,
 	.reads_more = prospect_reads_more,

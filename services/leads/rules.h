@@ -13,7 +13,6 @@
 #include "services/shared/conversion.h"
 #include "services/shared/dedup.h"
 #include "services/shared/features.h"
-#include "services/shared/score_changes.h"
 
 struct subject;
 
@@ -24,9 +23,6 @@ struct rules {
 	bool (*can_add_item)(const struct customer_context *, enum customer_item_kind);
 	void *(*add_item)(const struct customer_context *, enum customer_item_kind, struct str id,
 	                  struct str state);
-
-	/* Visits */
-	score_changes_fn *send_score_changes;
 
 	/* Deadlines */
 	void (*count_outcome)(const struct customer_context *, const struct subject *,
@@ -66,7 +62,6 @@ struct rules {
 	.opening_seed = 1, \
 	.can_add_item = customer_item_can_add, \
 	.add_item = customer_item_add, \
-	.send_score_changes = score_changes_send, \
 	.count_outcome = deadline_count_outcome, \
 	.end_deadline = deadline_end, \
 	.partner_has_ended = partner_has_ended, \

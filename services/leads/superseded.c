@@ -123,8 +123,7 @@ static bool v1_is_overruled(const struct customer_context *ctx,
 /* ---- tables ----------------------------------------------------------------- */
 
 /* clang-format off */
-#define VERSION_4 CURRENT_RULES, \
-	.send_score_changes = score_changes_omit
+#define VERSION_4 CURRENT_RULES
 
 #define VERSION_3 VERSION_4, \
 	.convert_amendment = v3_convert_amendment, \
@@ -172,5 +171,6 @@ const struct set_gate leads_set_gates[] = {
 	{ "suppressed:", LEADS_SUPPRESSED_SET },
 	{ "pending:opportunities", LEADS_PIPELINE },
 	{ "opportunity.customers:", LEADS_INDEX },
+	{ "visits.payee:", LEADS_VISIT_INDEX },
 	{ 0 },
 };

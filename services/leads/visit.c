@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/leads/visit.h"
 
+#include "common/reference/pay_rules.h"
 #include "services/leads/rules.h"
 #include "services/shared/fold.h"
 #include "services/leads/aggregates.h"
@@ -66,6 +67,26 @@ static void snapshot_plan(const struct customer_context *ctx, struct prospect_vi
 	internal->plan_version = paid ? terms.plan->version : 0;
 }
 
+/* The index only saves a search of all customers, so a contest's result does not depend on it. */
+static void index_visit(const struct customer_context *ctx, const struct prospect_visit *visit)
+{
+	struct str payee_id = visit->payee_id.ptr ? visit->payee_id : visit->consultant_id;
+	struct arena *arena = effects_arena(ctx->out);
+	struct period_name month;
+	struct buf member;
+
+	if (!payee_id.ptr ||
+	    !reference_has_contest_on(ctx->ref, STR("visits_valid"), time_of(visit)))
+		return;
+	month = period_of(PERIOD_MONTH, visit->internal.counted.day);
+	struct str key[] = { STR("visits.payee:"), payee_id, STR(":"), period_str(&month) };
+
+	buf_init(&member, arena);
+	buf_printf(&member, "%.*s:visit/", STR_ARG(ctx->customer_key));
+	buf_put_key_part(&member, visit->visit_id);
+	effects_set_score(ctx->out, arena_join(arena, key, 4), buf_str(&member), 1);
+}
+
 /* Adds the visit to the aggregates and to the payee's activities, or reverses both. */
 static void count_visit(const struct customer_context *ctx, const struct prospect_visit *visit,
                         bool counts)
@@ -73,19 +94,12 @@ static void count_visit(const struct customer_context *ctx, const struct prospec
 	const struct prospect_visit_internal *frozen = &visit->internal;
 	const struct prospect_scope *scope = &frozen->counted;
 	bool ranked = reference_boards(ctx->ref).measures != 0;
-	struct payee_scopes payee = { scope->payee_id, scope->team_id, scope->city_id,
-		                      scope->region_id };
-	struct scored_record scored = { .ranked = RANKED_VISITS,
-		                        .day = scope->day,
-		                        .time_ms = visit->validated_ms,
-		                        .payees = &payee,
-		                        .values = &(int64_t){ counts ? 1 : -1 },
-		                        .count = 1 };
 
 	scope_count(ctx, scope,
 	            &(struct lead_figures){ .visits_valid = counts ? 1 : -1,
 	                                    .visits_valid_at = ranked ? ctx->event->time_ms : 0 });
-	rules_of(ctx->ref)->send_score_changes(ctx->ref, &scored, ctx->out);
+	if (counts)
+		index_visit(ctx, visit);
 	if (!frozen->plan_id.ptr)
 		return;
 	effects_entry(ctx->out, &leads_activities, visit->payee_id,

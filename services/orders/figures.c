@@ -4,7 +4,6 @@
 #include "common/domain/payee.h"
 #include "services/shared/fold.h"
 #include "services/orders/campaign.h"
-#include "services/orders/rules.h"
 
 const struct output orders_measures = { MEASURES_OUTPUT };
 
@@ -28,7 +27,13 @@ static struct change change_at(const struct folding *f, int64_t at_ms, enum mone
 	};
 }
 
-/* A role counts only for people who were effective. The other scopes count the sellers' shares. */
+/* A role counts only for people who were effective. */
+static bool is_counted(const struct party *party, const struct order_split *payee)
+{
+	return !party->role.ptr || (payee->level && !payee_partner(payee->payee_id).ptr);
+}
+
+/* The scopes of the whole order count only the sellers' shares. */
 static void send(const struct folding *f, const struct side *side, const struct change *change,
                  int64_t amount_minor, const int64_t *shares_minor)
 {
@@ -43,7 +48,7 @@ static void send(const struct folding *f, const struct side *side, const struct 
 
 		payees[i] = (struct payee_scopes){ payee->payee_id, payee->team_id, payee->city_id,
 			                           payee->region_id };
-		if (party->role.ptr && (!payee->level || payee_partner(payee->payee_id).ptr))
+		if (!is_counted(party, payee))
 			payees[i] = (struct payee_scopes){ .payee_id = str_of(NULL, 0) };
 	}
 	if (!party->role.ptr)
@@ -53,13 +58,6 @@ static void send(const struct folding *f, const struct side *side, const struct 
 		                                      order->segment_id, order->coupon_id },
 		              amount_minor, &sink);
 	measure_shares(change, payees, shares_minor, party->count, &sink);
-	if (change->money < MONEY_RANKED) {
-		struct scored_record scored = { change->money,   party->role, change->day,
-			                        change->time_ms, payees,      shares_minor,
-			                        party->count };
-
-		f->rules->send_score_changes(f->ref, &scored, f->out);
-	}
 }
 
 /* ---- entries ----------------------------------------------------------------- */
@@ -289,4 +287,30 @@ void figures_change(const struct folding *f, const struct side *old, const struc
 	replace_restated(f, old, now, MONEY_MARGIN);
 	replace_restated(f, old, now, MONEY_GOODS_COST);
 	replace_restated(f, old, now, MONEY_CREDITED);
+}
+
+/* An order from before logic version 5 was never added to the revenue aggregates. */
+const struct entry *figures_entry(const struct order *order, const struct entry *entry)
+{
+	if (!entry)
+		return NULL;
+	if (entry->kind == ENTRY_BOOKING)
+		return order->has_revenue_minor && entry->money != MONEY_NONE ? entry : NULL;
+	return entry->secondary ? NULL : entry;
+}
+
+int64_t figures_share(const struct side *side, uint32_t payee, enum money money)
+{
+	struct side restated = *side;
+	struct entry entry;
+
+	if (!figures_entry(side->order, side->entry) || side->entry->kind == ENTRY_UNITS ||
+	    !is_counted(side->party, &side->party->payees[payee]))
+		return 0;
+	if (money == MONEY_MARGIN && side->entry->kind == ENTRY_BOOKING)
+		restate(side, money, &entry, &restated);
+	if (money == MONEY_SIGNED_NET && side->entry->kind == ENTRY_CONTRACT &&
+	    !side->order->has_cancelled_ms)
+		restated = restate_contract(side, &entry);
+	return restated.entry && restated.entry->money == money ? moved(&restated, payee) : 0;
 }

@@ -514,16 +514,6 @@ static void change_fact_credits(struct difference *d)
 	}
 }
 
-/* An order from before logic version 5 was never added to the revenue aggregates. */
-static const struct entry *aggregated(const struct order *order, const struct entry *entry)
-{
-	if (!entry)
-		return NULL;
-	if (entry->kind == ENTRY_BOOKING)
-		return order->has_revenue_minor && entry->money != MONEY_NONE ? entry : NULL;
-	return entry->secondary ? NULL : entry;
-}
-
 static void change_figures(const struct difference *d)
 {
 	for (uint32_t i = 0; i < d->count; i++) {
@@ -532,9 +522,9 @@ static void change_figures(const struct difference *d)
 		if (d->pairs[i].kind == ENTRY_UNITS)
 			continue;
 		side_init(&old, d->before->order, &d->old->party,
-		          aggregated(d->before->order, d->pairs[i].old), true);
+		          figures_entry(d->before->order, d->pairs[i].old), true);
 		side_init(&now, d->after->order, &d->now->party,
-		          aggregated(d->after->order, d->pairs[i].now), true);
+		          figures_entry(d->after->order, d->pairs[i].now), true);
 		figures_change(d->f, &old, &now);
 	}
 }
@@ -546,8 +536,8 @@ static void change_products(const struct difference *d)
 	products_change_lines(d->f, before, after);
 	for (uint32_t i = 0; i < d->count; i++)
 		if (d->pairs[i].kind == ENTRY_BOOKING)
-			products_change_revenue(d->f, aggregated(before, d->pairs[i].old),
-			                        aggregated(after, d->pairs[i].now));
+			products_change_revenue(d->f, figures_entry(before, d->pairs[i].old),
+			                        figures_entry(after, d->pairs[i].now));
 }
 
 static const struct book *find_book(const struct ledger *ledger, const struct party *party)

@@ -81,17 +81,11 @@ const struct entity order_entity = {
 };
 
 static const struct output *const outputs[] = {
-	&orders_credits,
-	&orders_measures,
-	&orders_progress,
-	&orders_signals,
-	&orders_balances,
-	&orders_purchases,
-	&orders_sales,
-	&orders_revenue_changes,
-	&campaign_change_output,
-	&score_change_output,
-	NULL,
+	&orders_credits,         &orders_measures,
+	&orders_progress,        &orders_signals,
+	&orders_balances,        &orders_purchases,
+	&orders_sales,           &orders_revenue_changes,
+	&campaign_change_output, NULL,
 };
 
 static const struct redis_key keys[] = {

@@ -14,7 +14,6 @@
 #include "services/orders/steps.h"
 #include "services/orders/waiting.h"
 #include "services/shared/features.h"
-#include "services/shared/score_changes.h"
 
 typedef void order_update(const struct folding *);
 /* Returns the earlier ledger entries that the event can change. */
@@ -36,9 +35,6 @@ struct step_rules {
 #define MORE_EVENTS (2 * LIMIT_ORDER_EVENTS)
 
 struct rules {
-	/* Contests */
-	score_changes_fn *send_score_changes;
-
 	/* Events */
 	struct step_rules steps[STEP_VOID + 1];
 	int64_t earliest_ms;
@@ -90,7 +86,6 @@ struct rules {
 
 /* clang-format off */
 #define CURRENT_RULES \
-	.send_score_changes = score_changes_send, \
 	STEP(SUBSCRIPTION, when_created, check_milestone, apply_milestone, reach_milestone, FEW), \
 	STEP(CONTRACT, when_created, check_milestone, apply_milestone, reach_milestone, FEW), \
 	STEP(MORTGAGE, when_created, check_milestone, apply_milestone, reach_milestone, FEW), \

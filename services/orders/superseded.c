@@ -419,8 +419,7 @@ static struct verdict v2_skip_recalculation(const struct event *event, struct ar
 /* clang-format off */
 #define VERSION_6 CURRENT_RULES, \
 	.admit_step = v6_admit_step, \
-	.facts_come_first = v6_facts_come_first, \
-	.send_score_changes = score_changes_omit
+	.facts_come_first = v6_facts_come_first
 
 #define VERSION_5 VERSION_6, \
 	.set_price = v5_set_price, \

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Handles the `call` entry: a person or team submits its scores to the contests that end in the
- * month. A `score_request` asks for one of those scores.
+ * month. Closes of earlier releases rely on these scores, whereas a current close supersedes them.
  */
-#include "common/domain/prizes.h"
 #include "services/scoreboard/entrant.h"
 #include "services/shared/features.h"
+
+/* view_leave() accepts only this many entities. The others are written again, unchanged. */
+#define MAX_UNWRITTEN 64
 
 const struct output closing_calls = {
 	.topic = "measures",
@@ -127,7 +129,7 @@ static void read_score(const struct entrant *e, struct reads *reads)
 {
 	struct entity_name name;
 
-	entrant_name(e, reads_reference(reads), period_str(&e->ending.period), &name);
+	entrant_name(e, reads_reference(reads), &name);
 	entity_name_read(&name, reads);
 }
 
@@ -139,9 +141,11 @@ static struct call call_of(const struct entrant *e, int64_t run, const struct re
 	struct entity_name name;
 	unsigned place;
 
-	entrant_name(e, ref, period, &name);
+	entrant_name(e, ref, &name);
 	place = view_find(view, name.entity, name.parts, name.count);
-	entry = entrant_score(e, e->contest->measure, name.entity, view_read_only(view, place));
+	if (place < MAX_UNWRITTEN)
+		view_leave(view, place);
+	entry = entrant_score(e, name.entity, view_at(view, place));
 	return (struct call){ .kind = e->kind,
 		              .id = e->id,
 		              .period = period,
@@ -197,7 +201,7 @@ struct verdict on_call(const struct event *event, struct view *view, const struc
 	int32_t month;
 
 	if (call->contest_id.ptr)
-		return contest_add_score(call, view, ref, out);
+		return contest_add_score(call, view);
 	if (!month_of_name(call->period, &month))
 		return REJECT(REASON_BAD_FIELD, "/period");
 	if (str_eq(call->kind, STR("team")))
@@ -210,47 +214,5 @@ struct verdict on_call(const struct event *event, struct view *view, const struc
 			submit_score(&entrant, call_of(&entrant, call->run, ref, view), out);
 		}
 	}
-	return APPLY;
-}
-
-/* ---- requests for one score ------------------------------------------------- */
-
-static bool find_entrant(const struct score_request *request, const struct reference *ref,
-                         struct entrant *out)
-{
-	*out = (struct entrant){ .kind = request->kind, .id = request->id };
-	if (ending_of_name(ref, request->period, &out->ending))
-		out->contest = contest_of(ref, request->contest_id, &out->ending);
-	return out->contest && (!request->tied || contest_tie_measure(out->contest).ptr);
-}
-
-void score_request_reads(const struct event *event, struct reads *reads)
-{
-	const struct score_request *request = event->data;
-	struct entrant entrant;
-
-	if (!find_entrant(request, reads_reference(reads), &entrant))
-		return;
-	read_score(&entrant, reads);
-	if (request->tied)
-		score_times_read(&entrant, reads);
-}
-
-struct verdict on_score_request(const struct event *event, struct view *view,
-                                const struct reference *ref, struct effects *out)
-{
-	const struct score_request *request = event->data;
-	struct entrant entrant;
-	int64_t reached_ms;
-	struct call call;
-
-	if (!find_entrant(request, ref, &entrant))
-		return SKIP("the contest has changed");
-	call = call_of(&entrant, request->run, ref, view);
-	call.has_tied = call.tied = request->tied;
-	reached_ms = request->tied ? score_times_latest(&entrant, ref, view, 1) : 0;
-	if (reached_ms)
-		call.reached_ms = reached_ms;
-	submit_score(&entrant, call, out);
 	return APPLY;
 }

@@ -2,11 +2,10 @@
 /*
  * The scoreboard's part of closing a month: contest prizes and team pools.
  *
- * tallyctl sends a `call` entry to every person and team. Each forwards its scores, as further
- * `call` entries, to the contests that end in the month, and each team calculates its pool. A
- * contest asks tied entrants when they reached their scores, and they answer with another `call`.
- * tallyctl then sends `decide` to the contests. Prizes and pools go to tally-commissions as `bonus`
- * entries. Both are decided once, so repeating a close changes nothing.
+ * tallyctl sends a `call` entry to every team, which calculates its pool. It sends the best scores
+ * to each contest that ends in the month as further `call` entries, followed by `decide`. Prizes
+ * and pools go to tally-commissions as `bonus` entries. Both are decided once, so repeating a close
+ * changes nothing.
  *
  * Unless it is divided, a team's money goes to its fund, or else to its manager, if it has either.
  *
@@ -20,10 +19,10 @@
 #include "events.h"
 
 extern const struct entity contest_entity, pool_entity;
-extern const struct output closing_calls, closing_bonuses, closing_score_requests;
+extern const struct output closing_calls, closing_bonuses;
 
-reads_fn call_reads, decide_reads, score_request_reads;
-fold_fn on_call, on_decide, on_score_request;
+reads_fn call_reads, decide_reads;
+fold_fn on_call, on_decide;
 
 /* ---- shared by call.c, contest.c and pool.c --------------------------------- */
 
@@ -53,11 +52,7 @@ const struct contest_defined *contest_of(const struct reference *, struct str co
                                          const struct ending *);
 /* These load a contest and record an entrant's score. */
 void contest_read(struct str contest_id, struct str period, struct reads *);
-struct verdict contest_add_score(const struct call *, struct view *, const struct reference *,
-                                 struct effects *);
-/* If a new score equals a listed one, asks the entrants when they reached it. */
-void contest_request_times(const struct call *, const struct contest_entry_list *,
-                           const struct reference *, struct effects *);
+struct verdict contest_add_score(const struct call *, struct view *);
 int64_t contest_streak_places(const struct contest_defined *);
 /* These load a team's monthly sales (view 0) and pool (view 1), and decide the pool. */
 void pool_read(struct str team_id, int32_t month, struct reads *);

@@ -21,15 +21,6 @@ const struct entity contest_entity = {
 	.owner_kind = STR_INIT("contest:"),
 };
 
-const struct output closing_score_requests = {
-	.topic = "measures",
-	.key = "<kind>:<id>",
-	.type = "score_request",
-	.form = OUTPUT_BLOCK,
-	.data = &score_request_type,
-	.since = SCOREBOARD_SCORE_TIMES,
-};
-
 void contest_read(struct str contest_id, struct str period, struct reads *reads)
 {
 	reads_add(reads, &contest_entity,
@@ -38,53 +29,7 @@ void contest_read(struct str contest_id, struct str period, struct reads *reads)
 
 /* ---- scores -------------------------------------------------------------------- */
 
-static void request_time(const struct call *call, struct str id, struct effects *out)
-{
-	struct score_request request = { .kind = call->kind,
-		                         .id = id,
-		                         .contest_id = call->contest_id,
-		                         .period = call->period,
-		                         .run = call->run,
-		                         .has_tied = true,
-		                         .tied = true };
-	struct str key[] = { call->kind, STR(":"), id };
-
-	effects_entry(out, &closing_score_requests, arena_join(effects_arena(out), key, 3),
-	              &request);
-}
-
-void contest_request_times(const struct call *call, const struct contest_entry_list *entries,
-                           const struct reference *ref, struct effects *out)
-{
-	const struct contest_defined *defined;
-	struct str rival_id = { NULL, 0 };
-	struct ending ending;
-	unsigned rivals = 0;
-
-	for (uint32_t i = 0; i < entries->count; i++)
-		if (entries->items[i].score == call->score) {
-			rival_id = entries->items[i].id;
-			rivals++;
-		}
-	if (!rivals || !ending_of_name(ref, call->period, &ending))
-		return;
-	defined = contest_of(ref, call->contest_id, &ending);
-	if (!defined || !contest_tie_measure(defined).ptr)
-		return;
-	request_time(call, call->id, out);
-	if (rivals == 1) /* Several rivals were asked when they tied with each other. */
-		request_time(call, rival_id, out);
-}
-
-static void remove_entry(struct contest_entry_list *entries, struct str id)
-{
-	for (uint32_t i = entries->count; i-- > 0;)
-		if (str_eq(entries->items[i].id, id))
-			LIST_REMOVE(entries, i);
-}
-
-struct verdict contest_add_score(const struct call *call, struct view *view,
-                                 const struct reference *ref, struct effects *out)
+struct verdict contest_add_score(const struct call *call, struct view *view)
 {
 	struct contest *contest = view_at(view, 0);
 	struct contest_entry_list *entries = &contest->internal.entries;
@@ -102,10 +47,6 @@ struct verdict contest_add_score(const struct call *call, struct view *view,
 		entries->count = 0;
 	contest->internal.has_run = true;
 	contest->internal.run = call->run;
-	if (call->tied)
-		remove_entry(entries, call->id);
-	else
-		rules_of(ref)->request_times(call, entries, ref, out);
 	if (entries->count == CONTEST_MAX_RANKED &&
 	    contest_entry_compare(&entry, &entries->items[CONTEST_MAX_RANKED - 1]) >= 0)
 		return APPLY;

@@ -2,10 +2,6 @@
 #include "services/scoreboard/entrant.h"
 
 #include "services/scoreboard/board.h"
-#include "services/scoreboard/rules.h"
-
-/* view_leave() accepts only this many entities. The others are written again, unchanged. */
-#define MAX_UNWRITTEN 64
 
 struct unit entrant_unit(const struct entrant *e, const struct reference *ref)
 {
@@ -18,15 +14,14 @@ struct unit entrant_unit(const struct entrant *e, const struct reference *ref)
 		              unit_id };
 }
 
-/* Per-unit aggregates start with a leaderboard or contest, so they are used only if necessary. */
-void entrant_name(const struct entrant *e, const struct reference *ref, struct str period,
-                  struct entity_name *out)
+void entrant_name(const struct entrant *e, const struct reference *ref, struct entity_name *out)
 {
 	const struct contest_defined *contest = e->contest;
 	bool visits = str_eq(contest->measure, ranked_name(RANKED_VISITS));
+	struct str period = period_str(&e->ending.period);
 	struct unit unit;
 
-	if (!contest->unit_id.ptr || rules_of(ref)->always_in_unit(ref, e->id, contest->unit_id)) {
+	if (!contest->unit_id.ptr) {
 		figures_name(visits ? FAMILY_LEADS : FAMILY_SALES,
 		             &(struct scope){ contest->role, e->kind, e->id }, period, out);
 		return;
@@ -35,8 +30,8 @@ void entrant_name(const struct entrant *e, const struct reference *ref, struct s
 	seat_name(contest->role, e->id, &unit, period, out);
 }
 
-struct contest_entry entrant_score(const struct entrant *e, struct str measure,
-                                   const struct entity *entity, const void *aggregates)
+struct contest_entry entrant_score(const struct entrant *e, const struct entity *entity,
+                                   const void *aggregates)
 {
 	const struct seat_figures *seat = aggregates;
 	struct contest_entry entry = { .id = e->id };
@@ -44,7 +39,7 @@ struct contest_entry entrant_score(const struct entrant *e, struct str measure,
 	struct figures sales = { 0 };
 	unsigned ranked;
 
-	if (!aggregates || !ranked_parse(measure, &ranked))
+	if (!ranked_parse(e->contest->measure, &ranked))
 		return entry;
 	if (entity->type == &figures_type) {
 		sales = *(const struct figures *)aggregates;
@@ -63,11 +58,4 @@ struct contest_entry entrant_score(const struct entrant *e, struct str measure,
 	entry.reached_ms = ranked_instant(ranked, &sales, &leads);
 	entry.has_reached_ms = entry.reached_ms != 0;
 	return entry;
-}
-
-const void *view_read_only(struct view *view, unsigned n)
-{
-	if (n < MAX_UNWRITTEN)
-		view_leave(view, n);
-	return view_at(view, n);
 }

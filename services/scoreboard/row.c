@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/scoreboard/row.h"
 
-#include "common/base/timestamp.h"
-#include "common/reference/pay_rules.h"
 #include "services/scoreboard/rules.h"
 #include "services/shared/fold.h"
 #include "services/scoreboard/company_state.h"
@@ -156,20 +154,6 @@ static void find_seats(struct row *row, const struct boards *boards, const struc
 	row->seats = count_periods(row->seat_periods) * row->units;
 }
 
-/* The search starts a day early, so that it does not depend on the time zone. */
-unsigned row_contest_seat_periods(const struct measure *m, const struct reference *ref)
-{
-	const struct contest_defined *contest;
-	unsigned cursor = 0, periods = 0;
-	enum period_kind kind;
-
-	while ((contest =
-	                reference_next_unfinished_contest(ref, (m->day - 1) * MS_PER_DAY, &cursor)))
-		if (contest->unit_id.ptr && period_kind_parse(contest->period, &kind))
-			periods |= (1U << kind | 1U << PERIOD_DAY) & reference_periods(ref);
-	return periods;
-}
-
 static bool adds_sales(const struct measure *m)
 {
 	static const struct figures none;
@@ -207,11 +191,7 @@ struct row row_of(const struct event *event, const struct reference *ref)
 	row.has[FAMILY_SALES] =
 		row.monitored || sales ||
 		(!row.has[FAMILY_LEADS] && !row.has[FAMILY_CONTACTS] && !row.refresh);
-	if (!boards.measures)
-		boards.periods = 0;
-	if (row.payee)
-		boards.periods |= rules_of(ref)->contest_seat_periods(m, ref);
-	if (boards.periods && (row.payee || row.team))
+	if (boards.measures && (row.payee || row.team))
 		find_seats(&row, &boards, ref);
 	return row;
 }

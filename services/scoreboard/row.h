@@ -42,8 +42,6 @@ struct row {
 struct row row_of(const struct event *, const struct reference *);
 /* This step of row_of() finds all effects other than those on sales and leaderboards. */
 void row_find_effects(struct row *, const struct reference *, int64_t arrived_ms);
-/* Returns the periods for which a contest needs the payee's per-unit hashes. */
-unsigned row_contest_seat_periods(const struct measure *, const struct reference *);
 reads_fn row_reads;
 /* Finds the view indexes of the entities that row_reads() named. */
 void row_find(struct row *, const struct view *);

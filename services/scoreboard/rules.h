@@ -33,10 +33,6 @@ struct rules {
 	bool (*is_share)(const struct rule_defined *);
 
 	/* Closing */
-	unsigned (*contest_seat_periods)(const struct measure *, const struct reference *);
-	bool (*always_in_unit)(const struct reference *, struct str payee_id, struct str unit_id);
-	void (*request_times)(const struct call *, const struct contest_entry_list *,
-	                      const struct reference *, struct effects *);
 	int64_t (*streak_places)(const struct contest_defined *);
 	void (*send_bonus)(const struct reference *, struct str kind, int64_t at_ms, struct bonus,
 	                   struct effects *);
@@ -59,9 +55,6 @@ struct rules {
 	.monitors_pipeline = reference_has_targets, \
 	.covers_scope = rule_covers_scope, \
 	.is_share = rule_is_share, \
-	.contest_seat_periods = row_contest_seat_periods, \
-	.always_in_unit = reference_always_in_unit, \
-	.request_times = contest_request_times, \
 	.streak_places = contest_streak_places, \
 	.send_bonus = bonus_send, \
 	.pool_members = pool_members, \

@@ -17,7 +17,6 @@
 #include "services/scoreboard/campaign.h"
 #include "services/scoreboard/closing.h"
 #include "services/scoreboard/company_state.h"
-#include "services/scoreboard/entrant.h"
 #include "services/scoreboard/monitor.h"
 #include "services/scoreboard/quantity.h"
 #include "services/scoreboard/rota.h"
@@ -40,8 +39,6 @@ static const struct input entries[] = {
 	{ "turn", &turn_type, rota_reads, rota_on_turn },
 	{ "call", &call_type, call_reads, on_call },
 	{ "decide", &decide_type, decide_reads, on_decide },
-	{ "score_change", &score_change_type, score_change_reads, on_score_change },
-	{ "score_request", &score_request_type, score_request_reads, on_score_request },
 	{ 0 },
 };
 
@@ -99,11 +96,10 @@ const struct worker scoreboard_worker = {
 	                                            &role_seat_entity, &leads_entity,
 	                                            &contacts_entity, &monitor_entity, &rota_entity,
 	                                            &contest_entity, &pool_entity, &company_entity,
-	                                            &lift_entity, &campaign_result_entity,
-	                                            &score_times_entity, NULL },
+	                                            &lift_entity, &campaign_result_entity, NULL },
 	.outputs = (const struct output *const[]){ &monitor_signals, &rota_answers, &closing_calls,
 	                                           &closing_bonuses, &rota_consultants,
-	                                           &share_totals, &closing_score_requests, NULL },
+	                                           &share_totals, NULL },
 	.keys = keys,
 	.on_timer = monitor_on_timer,
 	.timer_reads = monitor_timer_reads,

@@ -13,23 +13,6 @@
 
 /* ---- version 5 -------------------------------------------------------------- */
 
-/* A contest within a unit reads only the per-unit hashes, which only leaderboards maintain. */
-static unsigned v5_contest_seat_periods(const struct measure *m, const struct reference *ref)
-{
-	return 0;
-}
-
-static bool v5_always_in_unit(const struct reference *ref, struct str payee_id, struct str unit_id)
-{
-	return false;
-}
-
-/* The latest change to a score decides a tie, even if it was reversed. */
-static void v5_request_times(const struct call *call, const struct contest_entry_list *entries,
-                             const struct reference *ref, struct effects *out)
-{
-}
-
 static int64_t v5_streak_places(const struct contest_defined *defined)
 {
 	return 1;
@@ -162,9 +145,6 @@ static struct verdict v1_skip_close(const struct event *event, struct arena *are
 
 /* clang-format off */
 #define VERSION_5 CURRENT_RULES, \
-	.contest_seat_periods = v5_contest_seat_periods, \
-	.always_in_unit = v5_always_in_unit, \
-	.request_times = v5_request_times, \
 	.streak_places = v5_streak_places, \
 	.send_bonus = v5_send_bonus, \
 	.pool_members = v5_pool_members
@@ -209,7 +189,6 @@ const struct input_gate scoreboard_input_gates[] = {
 	{ "turn", SCOREBOARD_ROUND_ROBIN, v1_skip_turn },
 	{ "call", SCOREBOARD_CLOSE, v1_skip_close },
 	{ "decide", SCOREBOARD_CLOSE, v1_skip_close },
-	{ "score_change", SCOREBOARD_SCORE_TIMES, reject_unknown_entry },
 	{ 0 },
 };
 

@@ -60,8 +60,6 @@ enum orders_feature {
 	/* A credit can write off a bad debt. For the other rules of this version, see
 	 * services/orders/superseded.c. */
 	ORDERS_WRITE_OFFS = 7,
-	/* Contests receive the time of each change to a score. */
-	ORDERS_SCORE_TIMES = 7,
 
 	ORDERS_LATEST = 7
 };
@@ -107,8 +105,8 @@ enum commissions_feature {
 	COMMISSIONS_EMPLOYMENT = 6,
 	/* Closed windows can be repriced. */
 	COMMISSIONS_REPRICING = 6,
-	/* Contests receive the time of each commission, and awards keep their calculation. */
-	COMMISSIONS_SCORE_TIMES = 6,
+	/* Awards keep their calculation, and manual adjustments keep their time. */
+	COMMISSIONS_BONUS_DETAILS = 6,
 
 	COMMISSIONS_LATEST = 6
 };
@@ -176,8 +174,6 @@ enum scoreboard_feature {
 	/* Order credits are aggregated. */
 	SCOREBOARD_CREDITS = 5,
 
-	/* Only the records that still count decide a tie, and a contest needs no leaderboard. */
-	SCOREBOARD_SCORE_TIMES = 6,
 	/* A streak alert can count several places. */
 	SCOREBOARD_STREAK_PLACES = 6,
 	/* A pool can be divided among its team. */
@@ -237,8 +233,8 @@ enum leads_feature {
 	/* An opportunity in a foreign currency is converted at the published rate. */
 	LEADS_CURRENCIES = 4,
 
-	/* Contests receive the time of each valid visit. */
-	LEADS_SCORE_TIMES = 5,
+	/* Valid visits are indexed during a contest on visits. */
+	LEADS_VISIT_INDEX = 5,
 
 	LEADS_LATEST = 5
 };

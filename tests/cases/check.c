@@ -158,7 +158,6 @@ static struct rc read_blocks(struct checker *c, struct str topic)
 			to = &c->credits;
 		else if (str_eq(named->value, STR("measure")) ||
 		         str_eq(named->value, STR("lift_change")) ||
-		         str_eq(named->value, STR("score_change")) ||
 		         str_eq(named->value, STR("campaign_change")))
 			to = &c->measures;
 		yyjson_arr_foreach(block, i, n, value)
@@ -433,23 +432,6 @@ static struct rc then_lift(struct checker *c)
 	return compare_figures(c, &got);
 }
 
-/* then score N {...} */
-static struct rc then_score(struct checker *c)
-{
-	yyjson_val *selected = parse(c, c->line->json);
-	int64_t sum = 0, expected;
-
-	for (unsigned r = 0; r < c->measures.count; r++) {
-		yyjson_val *row = c->measures.items[r].value;
-
-		if (str_eq_c(c->measures.items[r].type, "score_change") && holds(selected, row))
-			sum += yyjson_get_sint(yyjson_obj_get(row, "value"));
-	}
-	if (str_to_i64(line_word(c->line, 1), &expected) && sum == expected)
-		return OK;
-	return wrong(c, "the sum is", arena_printf(c->arena, "%lld", (long long)sum).ptr);
-}
-
 /* then values KEY {...} */
 static struct rc then_values(struct checker *c)
 {
@@ -717,7 +699,6 @@ static const struct {
 	{ "board", then_board },
 	{ "hash", then_hash },
 	{ "lift", then_lift },
-	{ "score", then_score },
 	{ "values", then_values },
 	{ "document", then_document },
 	{ "field", then_field },
@@ -845,8 +826,7 @@ static const char *worker_of_line(const struct script_line *line)
 	struct str word = line_word(line, 0), key = line_word(line, 1);
 
 	if (str_eq_c(word, "figures") || str_eq_c(word, "board") ||
-	    str_starts(key, STR("contest:")) || str_starts(key, STR("sales:")) ||
-	    str_starts(key, STR("campaign.result:")))
+	    str_starts(key, STR("sales:")) || str_starts(key, STR("campaign.result:")))
 		return "scoreboard";
 	if (str_starts(word, STR("commission")) || str_starts(word, STR("event")) ||
 	    str_eq_c(word, "pay") || str_starts(key, STR("pay:")) ||

@@ -449,7 +449,7 @@ static struct rc send_entry(struct player *p, const struct script_line *line, in
 		set_text(&d, "level", line_word(line, 3));
 	}
 	TRY(reach(p, line, time_ms));
-	stage_append_whole(stage_for_entry(p->stage, line_word(line, 1)), str_of(NULL, 0),
+	stage_append_whole(p->stage, str_of(NULL, 0),
 	                   arena_printf(p->arena, "[%.*s]", STR_ARG(close_json(p, &d))), &named, 1);
 	sent_one(p);
 	return OK;

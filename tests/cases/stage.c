@@ -125,14 +125,6 @@ const struct stage *stage_next(const struct stage *s)
 	return s->next;
 }
 
-struct stage *stage_for_entry(struct stage *first, struct str type)
-{
-	for (struct stage *s = first; s; s = s->next)
-		if (s->worker->entries && input_find(s->worker->entries, type))
-			return s;
-	return first;
-}
-
 void stage_flush(struct stage *s)
 {
 	s->unflushed = false;

@@ -23,8 +23,6 @@ struct stage *stage_new_at(const struct worker *, bool unflushed, uint32_t logic
 void stage_connect(struct stage *, const struct worker *, uint32_t logic_version);
 /* Returns the next stage downstream, or NULL. */
 const struct stage *stage_next(const struct stage *);
-/* Returns the first connected stage whose worker reads this entry, or else the given stage. */
-struct stage *stage_for_entry(struct stage *, struct str type);
 void stage_free(struct stage *);
 /* Wall time moves on to the instant; never back. */
 void stage_reach(struct stage *, int64_t wall_ms);

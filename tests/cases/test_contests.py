@@ -74,12 +74,6 @@ def ranks_of(contest: dict, scores: dict[str, list[int]], streaks: dict[str, int
     return result
 
 
-def reached_on(days: dict[date, list[int]]) -> int:
-    """Returns the latest time of a day whose score is not zero. An unknown time ends the day."""
-    return max((at or ((day - date(1970, 1, 1)).days + 1) * 86_400_000 - 1
-                for day, (value, at) in days.items() if value), default=0)
-
-
 def case_of(number: int) -> str:
     contest = {"measure": random.choice(MEASURES), "entrants": "payees",
                "period": random.choice(("week", "month", "quarter")),
@@ -89,19 +83,12 @@ def case_of(number: int) -> str:
     lines = [f"case {number}", f"given company all {json.dumps(COMPANY)}",
              f"given contest c {json.dumps(contest)}"]
     sums: dict[str, dict[str, list[int]]] = {}
-    daily: dict[tuple[str, str], dict[date, list[int]]] = {}
     for _ in range(ROWS):
         who, day = random.choice(PEOPLE), FIRST[0] + timedelta(random.randrange(-7, 66))
         data, score, reached = row_of(str(contest["measure"]))
         lines.append(f"when measure payee {who} {day} {json.dumps(data)}")
         found = sums.setdefault(period_of(str(contest["period"]), day), {}).setdefault(who, [0, 0])
         found[0], found[1] = found[0] + score, max(found[1], reached)
-        days = daily.setdefault((period_of(str(contest["period"]), day), who), {})
-        value, at = days.get(day, (0, 0))
-        days[day] = [value + data["figures"].get("collected", score), max(at, reached)]
-    for (period, who), days in daily.items():
-        if contest["ties"] != "pooled":
-            sums[period][who][1] = reached_on(days) or sums[period][who][1]
     thens, streaks = [], {}
     for run, first, after in ((1, *FIRST), (2, *FIRST), (3, *SECOND)):
         month = f"{first:%Y-%m}"

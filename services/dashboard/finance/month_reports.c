@@ -8,6 +8,7 @@
 #include "services/dashboard/base/export.h"
 #include "services/dashboard/finance/operation.h"
 #include "services/dashboard/finance/statement_totals.h"
+#include "services/lib/admin/orders/stored_state.h"
 #include "services/lib/admin/progress.h"
 #include "services/lib/pay/close_preview.h"
 #include "services/lib/pay/journal.h"
@@ -44,7 +45,8 @@ static struct rc read_statements(struct month_report *r)
 	struct close_preview_request request = { .reference = r->snapshot->reference,
 		                                 .first_day = r->op->request->first_day,
 		                                 .now_ms = system_wall_ms(),
-		                                 .reader = q.reader };
+		                                 .reader = q.reader,
+		                                 .orders = stored_state_of(&r->op->session) };
 
 	r->closed = request.first_day < reference_open_day(&request.reference);
 	if (r->closed)

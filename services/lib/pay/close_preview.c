@@ -89,6 +89,8 @@ static struct rc post_awards(struct close_preview *p, int32_t first_day, struct 
 	struct query q = query_on(p->request.reader, &p->memory);
 	struct awards *awards;
 
+	if (all->contests.count && q.reader)
+		TRY(shards_check(&q, &scoreboard_worker, ALL_SHARDS));
 	if (!p->request.award_cache || (!all->contests.count && !all->has_pool))
 		return preview_decide_awards(p->workers, all, month);
 	TRY(award_cache_get(p->request.award_cache, &q, first_day, all->payees.count, &awards));
@@ -254,6 +256,8 @@ struct rc close_preview_start(const struct close_preview_request *request, struc
 	                                        : reference_participants(ref, &p->memory);
 	options.store = p->branch = reference_store_branch(ref->store, &p->memory);
 	options.pin = ref->pin;
+	options.records = (struct stored_records){ request->reader, request->orders,
+		                                   .interactive = request->award_cache != NULL };
 	TRY(choose_version(p, &commissions_worker, COMMISSIONS_STATEMENTS, &options.workers[0]));
 	TRY(choose_version(p, &scoreboard_worker, SCOREBOARD_CLOSE, &options.workers[1]));
 	options.observer.write = request->write ? on_write : NULL;

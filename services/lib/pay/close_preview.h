@@ -28,6 +28,8 @@ struct close_preview_request {
 	struct redis_reader *reader;
 	/* If set, this replaces the workers' state in Redis. Scores are still read from Redis. */
 	struct preview_state state;
+	struct preview_state
+		orders; /* If set, contests read orders through it, to find archived ones. */
 	/* These optional members save work when one payee's open month is previewed. */
 	const struct close_participants *participants;
 	struct award_cache *award_cache;

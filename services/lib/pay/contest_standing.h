@@ -2,9 +2,8 @@
 /*
  * Reads a contest's standing in one period.
  *
- * Until its month closes, tally-scoreboard's own handlers collect the scores in memory, so the
- * prizes are those that a close would pay now. Afterwards the standing is the stored result.
- * Results live in the query's arena, and errors are those of query.h and shards.h.
+ * Until its month closes, the entrants are ranked as a close would rank them now. Afterwards the
+ * standing is the stored result. Results live in the query's arena, and errors are as in query.h.
  */
 #ifndef TALLY_PAY_CONTEST_STANDING_H
 #define TALLY_PAY_CONTEST_STANDING_H

@@ -52,6 +52,7 @@ static const struct {
 	[KEY_DUE] = { "due:", 2, 0 },
 	[KEY_DAY_ORDERS] = { "orders.day:", 1, 0 },
 	[KEY_PAYEE_ORDERS] = { "orders.payee:", 1, 0 },
+	[KEY_PAYEE_VISITS] = { "visits.payee:", 2, 0 },
 	[KEY_SALES_SCOPES] = { "scopes.sales:", 2, 0 },
 	[KEY_LEADS_SCOPES] = { "scopes.leads:", 2, 0 },
 	[KEY_OPPORTUNITY] = { "opportunity.customers:", 1, 0 },

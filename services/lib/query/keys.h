@@ -58,6 +58,7 @@ enum key_family {
 	/* These are indexes (indexes.h). */
 	KEY_DAY_ORDERS,   /* date in UTC */
 	KEY_PAYEE_ORDERS, /* payee ID */
+	KEY_PAYEE_VISITS, /* payee ID, month */
 	KEY_SALES_SCOPES, /* scope kind, period or "all" */
 	KEY_LEADS_SCOPES, /* scope kind, period */
 	KEY_OPPORTUNITY,  /* opportunity ID */

@@ -7,6 +7,7 @@
 #include "services/lib/admin/integrity/integrity.h"
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/logic.h"
+#include "services/lib/admin/orders/stored_state.h"
 #include "services/lib/admin/progress.h"
 #include "services/shared/features.h"
 
@@ -128,7 +129,8 @@ static struct rc inspect(struct closing *c)
 	struct close_preview_request request = { .reference = c->snapshot->reference,
 		                                 .first_day = c->first_day,
 		                                 .now_ms = letter_now_ms(),
-		                                 .reader = c->session->reader };
+		                                 .reader = c->session->reader,
+		                                 .orders = stored_state_of(c->session) };
 	int64_t started_ms = progress_now_ms();
 	struct rc rc;
 

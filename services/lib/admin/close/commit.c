@@ -7,19 +7,19 @@
  * marker, so it appears on exactly one statement. When all statements are issued, the record is
  * sent again with their number, which lets a payroll verify that it is complete.
  */
-#include "common/domain/payee.h"
 #include "common/host/connection.h"
 #include "services/lib/admin/close/closing.h"
 #include "services/lib/admin/letter.h"
+#include "services/lib/admin/orders/stored_state.h"
 #include "services/lib/admin/progress.h"
 #include "services/lib/admin/publish/reference_set.h"
 #include "services/lib/pay/payroll.h"
+#include "services/lib/pay/preview/ranking.h"
+#include "services/lib/query/shards.h"
 
 #define TRANSACTION_MS 60000
 /* Statements are requested in batches, so that payments are processed in between. */
 #define PAYEES_PER_BATCH 20000
-/* A score passes through the topic to its contest. A tie adds a request and its answer. */
-#define SCORE_HOPS 3
 
 /* All closes share one transactional ID, so a later close fences an earlier one. */
 static struct rc begin(struct closing *c)
@@ -36,23 +36,45 @@ static struct rc commit_and_wait(struct closing *c, struct letter_blocks *blocks
 
 /* ---- prizes and pools -------------------------------------------------------- */
 
-static struct rc add_entries(struct closing *c, struct letter_blocks *blocks, int64_t run,
-                             const char *kind, const struct str_list *ids)
+static struct rc read_rankings(struct closing *c, struct contest_calls *out)
 {
-	for (uint32_t i = 0; i < ids->count; i++) {
-		struct str id = ids->items[i];
-		struct decide decide = { id, c->month, run };
-		struct call call = {
-			.kind = str_from_c(kind), .id = id, .period = c->month, .run = run
-		};
+	struct query q = session_query(c->session);
+	struct ranker ranker = { .reader.stored = { q.reader,
+		                                    .orders = stored_state_of(c->session) },
+		                 .reference = &c->snapshot->reference,
+		                 .participants = &c->snapshot->participants,
+		                 .arena = c->session->memory };
+	int64_t started_ms = progress_now_ms();
 
-		if (blocks->type == &call_type && payee_partner(id).ptr)
-			continue; /* Partners do not enter contests. */
-		TRY(letter_blocks_add(
-			blocks, arena_printf(c->session->memory, "%s:%.*s", kind, STR_ARG(id)),
-			blocks->type == &decide_type ? (const void *)&decide : &call));
-	}
+	TRY(shards_check(&q, &scoreboard_worker, ALL_SHARDS));
+	TRY(rank_month(&ranker, c->first_day, out));
+	c->deadline_ms += progress_now_ms() - started_ms;
+	return shards_check(&q, &scoreboard_worker, ALL_SHARDS);
+}
+
+/* Ranks again if a contest has changed meanwhile, and waits for a rebuild of Redis. */
+static struct rc rank_contests(struct closing *c, struct contest_calls *out)
+{
+	int64_t ranked_offset;
+	struct rc rc;
+
+	do {
+		ranked_offset = c->snapshot->participants.awards_offset;
+		do {
+			TRY(closing_wait(c, "scoreboard"));
+			rc = read_rankings(c, out);
+		} while (rc.code == RC_TRY_AGAIN && progress_wait(c->deadline_ms));
+		TRY(rc);
+		TRY(closing_read_reference(c));
+	} while (c->snapshot->participants.awards_offset != ranked_offset);
 	return OK;
+}
+
+static struct rc add_entry(struct letter_blocks *blocks, const char *kind, struct str id,
+                           const void *entry)
+{
+	return letter_blocks_add(
+		blocks, arena_printf(blocks->session->memory, "%s:%.*s", kind, STR_ARG(id)), entry);
 }
 
 /* The sum of the end offsets rises with every attempt to close, regardless of clocks. */
@@ -68,28 +90,45 @@ static struct rc next_run(struct session *session, const struct fleet *fleet, in
 	return OK;
 }
 
-static struct rc decide_awards(struct closing *c)
+/* A team that decides its pool also submits its aggregates to contests. The rankings supersede
+ * those scores, because they have a higher run. */
+static struct rc send_awards(struct closing *c, const struct contest_calls *calls)
 {
 	const struct close_participants *all = &c->snapshot->participants;
 	const struct fleet *scoreboard = closing_fleet(c, "scoreboard");
 	struct letter_blocks blocks = letter_blocks_to(c->session, scoreboard, &call_type);
-	int64_t run;
+	struct call pool = { .kind = STR("team"), .period = c->month };
+	struct decide decide = { .period = c->month };
 
-	if (all->contests.count == 0 && !all->has_pool)
-		return OK;
 	TRY(begin(c));
-	TRY(next_run(c->session, scoreboard, &run));
-	TRY(add_entries(c, &blocks, run, "payee", &all->payees));
-	TRY(add_entries(c, &blocks, run, "team", &all->teams));
-	TRY(commit_and_wait(c, &blocks));
-	if (all->contests.count == 0)
-		return OK;
-	for (unsigned i = 0; i < SCORE_HOPS; i++)
-		TRY(closing_wait(c, "scoreboard"));
+	TRY(next_run(c->session, scoreboard, &pool.run));
+	decide.run = pool.run + 1;
+	for (uint32_t i = 0; all->has_pool && i < all->teams.count; i++) {
+		pool.id = all->teams.items[i];
+		TRY(add_entry(&blocks, "team", pool.id, &pool));
+	}
+	for (unsigned i = 0; i < calls->count; i++) {
+		calls->items[i].run = decide.run;
+		TRY(add_entry(&blocks, "contest", calls->items[i].contest_id, &calls->items[i]));
+	}
+	TRY(letter_blocks_flush(&blocks));
 	blocks = letter_blocks_to(c->session, scoreboard, &decide_type);
-	TRY(begin(c));
-	TRY(add_entries(c, &blocks, run, "contest", &all->contests));
+	for (uint32_t i = 0; i < all->contests.count; i++) {
+		decide.contest_id = all->contests.items[i];
+		TRY(add_entry(&blocks, "contest", decide.contest_id, &decide));
+	}
 	return commit_and_wait(c, &blocks);
+}
+
+static struct rc decide_awards(struct closing *c)
+{
+	struct contest_calls calls = { 0 };
+
+	if (c->snapshot->participants.contests.count)
+		TRY(rank_contests(c, &calls));
+	else if (!c->snapshot->participants.has_pool)
+		return OK;
+	return c->result->closed ? OK : send_awards(c, &calls);
 }
 
 /* ---- the period.closed record ------------------------------------------------ */

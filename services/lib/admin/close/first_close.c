@@ -6,6 +6,7 @@
 #include "common/base/id_map.h"
 #include "services/commissions/paying.h"
 #include "services/lib/admin/close/closing.h"
+#include "services/lib/admin/orders/stored_state.h"
 #include "services/lib/query/shards.h"
 
 #define KEYS_PER_READ 1000
@@ -120,6 +121,7 @@ static struct rc add_month_awards(struct first_close *f, int32_t first_day)
 		                                 .first_day = first_day,
 		                                 .now_ms = c->month_end_ms,
 		                                 .reader = c->session->reader,
+		                                 .orders = stored_state_of(c->session),
 		                                 .participants = &c->snapshot->participants };
 	struct close_preview preview;
 	struct rc rc = close_preview_run(&request, &preview);

@@ -6,9 +6,8 @@
 #include "services/commissions/paying.h"
 #include "services/lib/admin/close/closing.h"
 #include "services/lib/pay/used_fields.h"
-#include "services/lib/query/shards.h"
 #include "services/lib/table/currency.h"
-#include "services/scoreboard/entrant.h"
+#include "services/scoreboard/closing.h"
 
 #define UNUSUAL_FACTOR 3
 #define COMPARED_MONTHS 6
@@ -238,65 +237,6 @@ static struct rc check_rules(struct closing *c, struct query *q)
 	return OK;
 }
 
-static int64_t sum_of_scores(struct closing *c, const struct reference *ref, struct entrant e,
-                             struct arena *arena)
-{
-	const struct str_list *payees = &c->preview.participants.payees;
-	int64_t sum = 0;
-
-	for (uint32_t i = 0; i < payees->count; i++) {
-		struct entity_name name;
-		const void *aggregates;
-
-		e.id = payees->items[i];
-		entrant_name(&e, ref, period_str(&e.ending.period), &name);
-		arena_clear(arena);
-		aggregates = preview_entity(c->preview.workers, name.entity,
-		                            arena_join(arena, name.parts, name.count));
-		sum += entrant_score(&e, e.contest->measure, name.entity, aggregates).score;
-	}
-	return sum;
-}
-
-/* The scores of a unit's people must add up to the unit's own total. */
-static struct rc check_unit_contest(struct closing *c, const struct reference *ref,
-                                    struct entrant e, struct query *q)
-{
-	int64_t sum = sum_of_scores(c, ref, e, q->arena), missing_minor;
-	struct unit unit = entrant_unit(&e, ref);
-	struct str period = period_str(&e.ending.period);
-	const struct figures *sales = QUERY_RECORD(
-		q, figures, ROLE_KEY(KEY_SALES, e.contest->role, unit.kind, unit.id, period));
-
-	TRY(query_run(q));
-	missing_minor = entrant_score(&e, e.contest->measure, &sales_entity, sales).score - sum;
-	if (missing_minor > 0)
-		ADD_ISSUE(c, CLOSE_INAPPLICABLE_RULE, e.contest->contest_id, missing_minor,
-		          "of the unit's results in %.*s counts for nobody in contest %.*s, "
-		          "because results by unit were not kept yet: check the winners",
-		          STR_ARG(period), STR_ARG(e.contest->contest_id));
-	return OK;
-}
-
-/* Visits are not checked, because a unit also counts those that have no payee. */
-static struct rc check_unit_contests(struct closing *c, struct query *q)
-{
-	const struct str_list *ids = &c->preview.participants.contests;
-	struct reference ref = c->snapshot->reference;
-	struct entrant e = { .kind = STR("payee") };
-
-	TRY(shards_logic_version(q, &scoreboard_worker, &ref.logic_version));
-	while (ref.logic_version && !c->result->closed &&
-	       ending_next(&ref, c->first_day, &e.ending))
-		for (uint32_t i = 0; i < ids->count; i++) {
-			e.contest = contest_of(&ref, ids->items[i], &e.ending);
-			if (e.contest && e.contest->unit_id.ptr &&
-			    !str_eq_c(e.contest->measure, "visits_valid"))
-				TRY(check_unit_contest(c, &ref, e, q));
-		}
-	return OK;
-}
-
 static struct rc check_all(struct closing *c, struct query *q)
 {
 	const struct close_participants *all = &c->preview.participants;
@@ -316,7 +256,6 @@ static struct rc check_all(struct closing *c, struct query *q)
 		TRY(check_debt(c, all->payees.items[i], q));
 		TRY(check_guarantees(c, all->payees.items[i], q));
 	}
-	TRY(check_unit_contests(c, q));
 	return check_rules(c, q);
 }
 

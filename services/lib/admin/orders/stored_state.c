@@ -11,14 +11,16 @@ struct stored_state {
 	struct fleet orders;
 };
 
-static struct rc load_orders(const struct stored_state *state, struct cell *const *cells,
-                             unsigned count, struct arena *arena, struct loaded *out)
+static struct rc load_orders(struct stored_state *state, struct cell *const *cells, unsigned count,
+                             struct arena *arena, struct loaded *out)
 {
 	struct str *ids = arena_alloc(arena, count * sizeof(*ids));
 	struct str *documents = arena_alloc(arena, count * sizeof(*documents));
 
 	for (unsigned i = 0; i < count; i++)
 		ids[i] = cells[i]->id;
+	if (!state->orders.worker)
+		TRY(session_fleet(state->session, &orders_worker, &state->orders));
 	TRY(orders_read(state->session, &state->orders, ids, count, NULL, arena, documents));
 	for (unsigned i = 0; i < count; i++)
 		out[i] = (struct loaded){ .exists = documents[i].ptr != NULL,
@@ -29,7 +31,7 @@ static struct rc load_orders(const struct stored_state *state, struct cell *cons
 static struct rc load(void *self, const struct worker *worker, struct cell *const *cells,
                       unsigned count, struct arena *arena, struct loaded *out)
 {
-	const struct stored_state *state = self;
+	struct stored_state *state = self;
 	struct query q = query_on(state->session->reader, arena);
 
 	return worker == &orders_worker ? load_orders(state, cells, count, arena, out)
@@ -54,16 +56,22 @@ static struct rc prepare_worker(struct stored_state *state, struct preview_worke
 	return OK;
 }
 
-struct rc stored_state_use(struct session *session, struct preview_options *settings)
+struct preview_state stored_state_of(struct session *session)
 {
 	struct stored_state *state = arena_zalloc(session->memory, sizeof(*state));
 
 	state->session = session;
+	return (struct preview_state){ state, load };
+}
+
+struct rc stored_state_use(struct session *session, struct preview_options *settings)
+{
 	settings->now_ms = letter_now_ms();
 	if (session->in_memory)
 		return OK;
-	settings->state = (struct preview_state){ state, load };
+	settings->state = stored_state_of(session);
+	settings->records = (struct stored_records){ session->reader, .orders = settings->state };
 	for (unsigned i = 0; i < PREVIEW_WORKERS_MAX && settings->workers[i].worker; i++)
-		TRY(prepare_worker(state, &settings->workers[i]));
+		TRY(prepare_worker(settings->state.self, &settings->workers[i]));
 	return OK;
 }

@@ -8,6 +8,8 @@
 #include "services/lib/admin/session.h"
 #include "services/lib/pay/preview/preview.h"
 
+/* Returns the state in Redis and the order archive. It borrows the session. */
+struct preview_state stored_state_of(struct session *);
 /* Sets the state to that in Redis and the order archive, and the time to now. Each listed worker
  * without a logic version gets its active version. The preview then borrows the session. */
 struct rc stored_state_use(struct session *, struct preview_options *);

@@ -8,6 +8,7 @@
 
 #include "common/base/timestamp.h"
 #include "common/reference/pay_rules.h"
+#include "services/lib/admin/orders/stored_state.h"
 #include "services/lib/admin/outputs.h"
 #include "services/lib/admin/recalculate/recalculate.h"
 #include "services/lib/pay/close_preview.h"
@@ -72,6 +73,7 @@ static struct rc start(const struct reference_set *set, const struct reference_s
 		.first_day = period_first_day(PERIOD_MONTH, day_of(store, set->now_ms)),
 		.now_ms = set->now_ms,
 		.reader = set->session->reader,
+		.orders = stored_state_of(set->session),
 		.all_open_windows = true,
 	};
 

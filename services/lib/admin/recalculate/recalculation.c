@@ -74,6 +74,8 @@ struct rc recalculation_flush(struct recalculation *r)
 		compare_terms(r, &r->batch[i]);
 		r->settings.examined(r->settings.self, &r->batch[i]);
 	}
+	if (!r->settings.pay_only)
+		preview_keep_changes(r->settings.commissions, r->orders, &orders_worker);
 	preview_forget(r->orders, &orders_worker);
 	arena_clear(&r->batch_memory);
 	r->count = r->next_to_load = 0;

@@ -2,31 +2,44 @@
 #include "services/lib/pay/preview/awards.h"
 
 #include "common/base/id_map.h"
-#include "common/domain/payee.h"
 #include "common/reference/pay_rules.h"
-#include "services/scoreboard/closing.h"
+#include "services/lib/pay/preview/ranking.h"
 #include "services/shared/fold.h"
 
-static void request_scores(struct preview *preview, struct str kind, const struct str_list *ids,
-                           struct str month)
+static struct rc submit_rankings(struct preview *preview, const struct close_participants *all,
+                                 struct str month, struct arena *arena)
 {
-	struct call call = { .kind = kind, .period = month, .run = PREVIEW_RUN };
+	const struct preview_options *options = preview_options_of(preview);
+	struct reference ref = { options->store, options->pin, scoreboard_worker.logic_version };
+	struct ranker ranker = { { options->records, preview }, &ref, all, arena };
+	struct contest_calls calls = { 0 };
+	int32_t day;
 
-	for (uint32_t i = 0; i < ids->count; i++) {
-		call.id = ids->items[i];
-		if (!payee_partner(call.id).ptr)
-			preview_add_entry(preview, &scoreboard_worker, &call_type, &call);
+	TRY(preview_run(preview));
+	if (month_of_name(month, &day))
+		TRY(rank_month(&ranker, day, &calls));
+	for (unsigned i = 0; i < calls.count; i++) {
+		calls.items[i].run = PREVIEW_RUN;
+		preview_add_entry(preview, &scoreboard_worker, &call_type, &calls.items[i]);
 	}
+	return OK;
 }
 
 struct rc preview_decide_awards(struct preview *preview, const struct close_participants *all,
                                 struct str month)
 {
-	if (all->contests.count)
-		request_scores(preview, STR("payee"), &all->payees, month);
-	if (all->contests.count || all->has_pool)
-		request_scores(preview, STR("team"), &all->teams, month);
-	TRY(preview_run(preview));
+	struct call pool = { .kind = STR("team"), .period = month, .run = PREVIEW_RUN - 1 };
+	struct arena arena;
+	struct rc rc;
+
+	arena_init(&arena, 4096);
+	rc = submit_rankings(preview, all, month, &arena);
+	arena_release(&arena);
+	TRY(rc);
+	for (uint32_t i = 0; all->has_pool && i < all->teams.count; i++) {
+		pool.id = all->teams.items[i];
+		preview_add_entry(preview, &scoreboard_worker, &call_type, &pool);
+	}
 	for (uint32_t i = 0; i < all->contests.count; i++)
 		preview_add_entry(preview, &scoreboard_worker, &decide_type,
 		                  &(struct decide){ all->contests.items[i], month, PREVIEW_RUN });

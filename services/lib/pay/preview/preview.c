@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-#include "common/base/id_map.h"
 #include "common/base/must.h"
+#include "common/reference/pay_rules.h"
 #include "services/commissions/paying.h"
 #include "services/lib/query/query.h"
 
@@ -42,7 +42,8 @@ struct preview {
 	struct preview_options options;
 	struct stage stages[PREVIEW_WORKERS_MAX];
 	unsigned stage_count;
-	struct id_map starting_pay;
+	struct id_map starting_pay, kept;
+	bool keeps_entities, keeps_postings;
 	struct arena memory, scratch;
 	bool running;
 	struct rc status;
@@ -411,12 +412,24 @@ static void on_ignored(void *self, int64_t offset, const char *reason)
 		observer->ignored(observer->self, tag, reason);
 }
 
+static void keep_value(struct preview *p, struct str id, struct str key, struct str text)
+{
+	struct kept_value *kept = id_map_get(&p->kept, arena_str(&p->memory, id));
+
+	kept->key = arena_str(&p->memory, key);
+	kept->text = arena_str(&p->memory, text);
+}
+
 static void on_write(void *self, int32_t partition, const struct write *write)
 {
-	const struct preview_observer *observer =
-		&((struct stage *)self)->preview->options.observer;
+	struct preview *p = ((struct stage *)self)->preview;
+	const struct preview_observer *observer = &p->options.observer;
 
 	(void)partition;
+	if (p->keeps_postings && (str_starts(write->key, key_prefix(KEY_LINES)) ||
+	                          str_starts(write->key, key_prefix(KEY_BONUSES))))
+		for (unsigned i = 0; i < write->pair_count; i++)
+			keep_value(p, write->pairs[i].name, write->key, write->pairs[i].value);
 	if (observer->write)
 		observer->write(observer->self, write);
 }
@@ -438,7 +451,9 @@ static void add_stage(struct preview *p, struct preview_worker chosen)
 		                    .output = on_output,
 		                    .entry = on_entry,
 		                    .ignored = on_ignored,
-		                    .write = p->options.observer.write ? on_write : NULL,
+		                    .write = p->options.observer.write || p->keeps_postings
+		                                     ? on_write
+		                                     : NULL,
 		                    .reference = read_reference,
 		                    .load = load };
 
@@ -452,11 +467,18 @@ static void add_stage(struct preview *p, struct preview_worker chosen)
 struct preview *preview_new(const struct preview_options *options)
 {
 	struct preview *p = memory_new(sizeof(*p));
+	struct reference ref = { .store = options->store };
 
 	*p = (struct preview){ .options = *options,
+		               .kept = ID_MAP(struct kept_value, &p->memory),
 		               .starting_pay = ID_MAP(struct starting_pay, &p->memory) };
 	if (!options->pin)
 		p->options.pin = reference_store_newest_end(options->store);
+	ref.pin = p->options.pin;
+	p->keeps_entities =
+		options->aggregates && reference_has_contest_on(&ref, str_of(NULL, 0), 0);
+	p->keeps_postings =
+		options->aggregates && reference_has_contest_on(&ref, STR("commission"), 0);
 	arena_init(&p->memory, BLOCK_BYTES);
 	arena_init(&p->scratch, BLOCK_BYTES);
 	for (unsigned i = 0; i < PREVIEW_WORKERS_MAX && options->workers[i].worker; i++)
@@ -485,8 +507,41 @@ const struct preview_options *preview_stop_observing(struct preview *p)
 	return &p->options;
 }
 
+const struct preview_options *preview_options_of(const struct preview *p)
+{
+	return &p->options;
+}
+
+static void keep_entity(void *self, int32_t partition, const struct cell *cell)
+{
+	struct preview *p = self;
+	struct buf text;
+	struct str key;
+
+	(void)partition;
+	if (cell->changed_at < 0)
+		return;
+	arena_clear(&p->scratch);
+	key = arena_join(&p->scratch, (struct str[]){ cell->entity->prefix, cell->id }, 2);
+	buf_init(&text, &p->scratch);
+	record_encode(cell->entity->type, cell->record, &text);
+	keep_value(p, key, key, buf_str(&text));
+}
+
+void preview_keep_changes(struct preview *p, struct preview *from, const struct worker *worker)
+{
+	if (p->keeps_entities)
+		preview_each_entity(from, worker, keep_entity, p);
+}
+
+const struct id_map *preview_kept_values(const struct preview *p)
+{
+	return &p->kept;
+}
+
 void preview_forget(struct preview *p, const struct worker *worker)
 {
+	preview_keep_changes(p, p, worker);
 	replay_forget(required_stage(p, worker)->replay, 0);
 }
 
@@ -503,10 +558,21 @@ const void *preview_entity(struct preview *p, const struct entity *entity, struc
 	return cell ? cell->record : NULL;
 }
 
+const void *preview_aggregates(struct preview *p, const struct entity *entity, struct str id)
+{
+	const struct cell *cell =
+		replay_loaded_cell(required_stage(p, &scoreboard_worker)->replay, entity, id);
+
+	return cell ? cell->record : NULL;
+}
+
 void preview_each_entity(struct preview *p, const struct worker *worker, replay_entity_fn *each,
                          void *self)
 {
-	replay_entities(required_stage(p, worker)->replay, 0, each, self);
+	const struct stage *stage = stage_of(p, worker->topic);
+
+	if (stage)
+		replay_entities(stage->replay, 0, each, self);
 }
 
 /* Pay is unchanged if there is no preview, or if the preview never loaded it. */

@@ -18,6 +18,7 @@
 #ifndef TALLY_PAY_PREVIEW_H
 #define TALLY_PAY_PREVIEW_H
 
+#include "common/base/id_map.h"
 #include "common/host/replay.h"
 #include "events.h"
 #include "services/lib/pay/preview/pay_changes.h"
@@ -29,6 +30,7 @@
 
 struct preview;
 struct query;
+struct redis_reader;
 
 struct preview_worker {
 	const struct worker *worker;
@@ -41,6 +43,13 @@ struct preview_state {
 	/* Sets one element of `out` for each cell, allocating texts in the arena. */
 	struct rc (*load)(void *self, const struct worker *, struct cell *const *, unsigned count,
 	                  struct arena *, struct loaded *out);
+};
+
+/* The installation's records, from which contests are ranked. Without a reader, there are none. */
+struct stored_records {
+	struct redis_reader *reader;
+	struct preview_state orders; /* This is optional, and also finds archived orders. */
+	bool interactive;            /* The answer must be fast, so a scan of Redis is cut short. */
 };
 
 struct preview_rejection {
@@ -79,6 +88,7 @@ struct preview_options {
 	struct preview_worker workers[PREVIEW_WORKERS_MAX];
 	bool aggregates; /* Also deliver changes of aggregates to tally-scoreboard. */
 	struct preview_state state;
+	struct stored_records records;
 	struct preview_observer observer;
 };
 
@@ -116,9 +126,22 @@ struct rc preview_run(struct preview *);
 /* Frees a worker's entities after preview_run(), which bounds the memory of a large preview. Their
  * changes are lost, so do not use it for tally-commissions. */
 void preview_forget(struct preview *, const struct worker *);
+/* Lets the preview's contests count the entities that another preview's worker has changed. */
+void preview_keep_changes(struct preview *, struct preview *from, const struct worker *);
+
+/* A changed value that the workers no longer hold, but that contests need. */
+struct kept_value {
+	struct str id; /* The key of an entity, or the ID of a commission line or bonus. */
+	struct str key, text;
+};
+const struct id_map *preview_kept_values(const struct preview *);
+const struct preview_options *preview_options_of(const struct preview *);
 
 /* Returns an entity's record, or NULL if it does not exist or no input has referred to it. */
 const void *preview_entity(struct preview *, const struct entity *, struct str id);
+/* Also returns aggregates that have become zero, and therefore no longer exist. */
+const void *preview_aggregates(struct preview *, const struct entity *, struct str id);
+/* Visits nothing if the preview does not run the worker. */
 void preview_each_entity(struct preview *, const struct worker *, replay_entity_fn *, void *self);
 /* Compares the resulting pay with the starting state. The result lives in the arena. */
 struct pay_changes preview_pay(struct preview *, struct arena *);

@@ -1,0 +1,296 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "services/lib/pay/preview/ranking.h"
+
+#include <stdlib.h>
+
+#include "common/domain/payee.h"
+#include "common/domain/prizes.h"
+#include "common/reference/pay_rules.h"
+#include "services/lib/pay/preview/recount.h"
+#include "services/lib/query/shards.h"
+
+#define ENTRANTS_PER_ROUND 1024
+
+struct competitor {
+	struct contest_entry entry; /* This comes first, for contest_entry_compare(). */
+	int64_t total, refunds;     /* These cover all units. */
+	bool needs_recount;
+};
+
+struct competition {
+	const struct ranker *ranker;
+	const struct entrant *round;
+	unsigned ranked;
+	struct competitor *items;
+	unsigned count;
+	struct arena scratch;
+};
+
+/* ---- scores from the aggregates ---------------------------------------------- */
+
+struct score_read {
+	struct str id;
+	struct unit_history units;
+	const void *total;
+	const void **by_unit; /* This is set only if the entrant has moved. */
+};
+
+static const struct entity *total_entity(const struct competition *c)
+{
+	if (c->ranked == RANKED_VISITS)
+		return &leads_entity;
+	return c->round->contest->role.ptr ? &role_sales_entity : &sales_entity;
+}
+
+/* Returns false if the ID cannot enter the contest. */
+static bool queue_score(const struct competition *c, struct query *q, struct str id,
+                        struct score_read *out)
+{
+	const struct record_reader *reader = &c->ranker->reader;
+	const struct reference *ref = c->ranker->reference;
+	const struct entrant *round = c->round;
+	struct str period = period_str(&round->ending.period), role = round->contest->role;
+	struct key_spec key = ROLE_KEY(c->ranked == RANKED_VISITS ? KEY_LEADS : KEY_SALES, role,
+	                               round->kind, id, period);
+
+	*out = (struct score_read){ .id = id };
+	if (payee_partner(id).ptr || (role.ptr && c->ranked == RANKED_VISITS))
+		return false;
+	if (round->contest->unit_id.ptr) {
+		out->units = reference_unit_history(ref, id, q->arena);
+		if (!str_list_has(&out->units.ids, round->contest->unit_id))
+			return false;
+	}
+	out->total = records_query(reader, q, total_entity(c), key);
+	if (out->units.moved)
+		out->by_unit = arena_alloc(q->arena, out->units.ids.count * sizeof(void *));
+	for (uint32_t i = 0; out->by_unit && i < out->units.ids.count; i++) {
+		key = ROLE_KEY(KEY_SEAT, role, id, entrant_unit(round, ref).kind,
+		               out->units.ids.items[i], period);
+		out->by_unit[i] =
+			records_query(reader, q, role.ptr ? &role_seat_entity : &seat_entity, key);
+	}
+	return true;
+}
+
+/* Only leaderboards keep aggregates by unit, so those are trusted only if they add up. */
+static struct competitor competitor_of(const struct competition *c, const struct score_read *read)
+{
+	struct entrant e = { .contest = c->round->contest, .id = read->id };
+	struct competitor one = { .entry = entrant_score(&e, total_entity(c), read->total) };
+	int64_t sum = 0;
+
+	one.total = one.entry.score;
+	if (c->ranked == RANKED_NET)
+		one.refunds = ((const struct figures *)read->total)->refunded_minor;
+	if (!read->by_unit)
+		return one;
+	for (uint32_t i = 0; i < read->units.ids.count; i++) {
+		struct contest_entry in_unit = entrant_score(&e, &seat_entity, read->by_unit[i]);
+
+		sum += in_unit.score;
+		if (str_eq(read->units.ids.items[i], e.contest->unit_id))
+			one.entry = in_unit;
+	}
+	one.needs_recount = sum != one.total || sum == 0;
+	return one;
+}
+
+static struct rc read_scores(struct competition *c, const struct str_list *ids)
+{
+	struct query q = query_on(c->ranker->reader.stored.reader, &c->scratch);
+
+	for (uint32_t next = 0; next < ids->count; arena_clear(q.arena)) {
+		struct score_read *reads =
+			arena_alloc(q.arena, ENTRANTS_PER_ROUND * sizeof(*reads));
+		unsigned count = 0;
+
+		for (; next < ids->count && count < ENTRANTS_PER_ROUND; next++)
+			count += queue_score(c, &q, ids->items[next], &reads[count]);
+		TRY(query_run(&q));
+		for (unsigned i = 0; i < count; i++)
+			c->items[c->count++] = competitor_of(c, &reads[i]);
+	}
+	return OK;
+}
+
+/* ---- recounts ---------------------------------------------------------------- */
+
+static void add_team_members(struct recount_search *s, const struct str_list *people)
+{
+	for (uint32_t i = 0; i < people->count; i++) {
+		struct str_list units =
+			reference_unit_history(s->reference, people->items[i], s->arena).ids;
+
+		for (uint32_t u = 0; u < units.count; u++)
+			if (id_map_find(&s->entrants, units.items[u]))
+				id_set_add(&s->payees, people->items[i]);
+	}
+}
+
+static struct recount_search search_of(struct competition *c, bool for_ties)
+{
+	const struct ending *ending = &c->round->ending;
+	bool teams = str_eq_c(c->round->kind, "team");
+	struct recount_search s = {
+		.reader = &c->ranker->reader,
+		.reference = c->ranker->reference,
+		.contest = c->round->contest,
+		.ranked = c->ranked,
+		.first_day =
+			fiscal_period_first_day(ending->fiscal, ending->kind, ending->last_day),
+		.last_day = ending->last_day,
+		.last_ms = ending->last_ms,
+		.for_ties = for_ties,
+		.entrants = ID_MAP(struct recounted, &c->scratch),
+		.payees = ID_MAP(struct str, &c->scratch),
+		.arena = &c->scratch,
+	};
+
+	for (const struct competitor *one = c->items; one < c->items + c->count; one++) {
+		struct recounted *entrant;
+
+		if (!one->needs_recount)
+			continue;
+		entrant = id_map_get(&s.entrants, one->entry.id);
+		entrant->missing = one->total;
+		entrant->missing_refunds = one->refunds;
+		if (!teams)
+			id_set_add(&s.payees, one->entry.id);
+	}
+	if (teams && s.entrants.count)
+		add_team_members(&s, &c->ranker->participants->payees);
+	return s;
+}
+
+static struct rc run_search(struct recount_search *s)
+{
+	if (!s->entrants.count)
+		return OK;
+	if (s->ranked == RANKED_VISITS)
+		return recount_visits(s);
+	return s->ranked == MONEY_COMMISSION ? recount_commission(s) : recount_sales(s);
+}
+
+/* Records that Redis is still rebuilding must not be mistaken for records that do not exist. */
+static struct rc check_records(const struct recount_search *s)
+{
+	const struct stored_records *stored = &s->reader->stored;
+	struct query q = query_on(stored->reader, s->arena);
+	const struct worker *owner = s->ranked == RANKED_VISITS ? &leads_worker : &orders_worker;
+
+	if (!q.reader || stored->interactive || recount_is_complete(s))
+		return OK;
+	return shards_check(&q, s->ranked == MONEY_COMMISSION ? &commissions_worker : owner,
+	                    ALL_SHARDS);
+}
+
+/* Until an upgrade has indexed the orders, none are found, and the aggregates decide. */
+static struct rc recount_and_sort(struct competition *c, bool for_ties)
+{
+	struct recount_search s = search_of(c, for_ties);
+
+	TRY(run_search(&s));
+	TRY(check_records(&s));
+	for (struct competitor *one = c->items; one < c->items + c->count; one++) {
+		const struct recounted *result = id_map_find(&s.entrants, one->entry.id);
+
+		one->needs_recount = false;
+		if (result && result->found && !for_ties)
+			one->entry.score = result->score;
+		if (result && result->reached_ms && for_ties) {
+			one->entry.has_reached_ms = true;
+			one->entry.reached_ms = result->reached_ms;
+		}
+	}
+	arena_clear(&c->scratch);
+	qsort(c->items, c->count, sizeof(*c->items), contest_entry_compare);
+	return OK;
+}
+
+/* ---- rankings ---------------------------------------------------------------- */
+
+static struct rc rank(struct competition *c, const struct str_list *ids,
+                      struct contest_ranking *out)
+{
+	const struct contest_defined *contest = c->round->contest;
+	int64_t threshold = contest->has_threshold ? contest->threshold : 1;
+	struct competitor *all = c->items;
+
+	TRY(read_scores(c, ids));
+	TRY(recount_and_sort(c, false));
+	while (out->listed < c->count && out->listed < CONTEST_MAX_RANKED &&
+	       all[out->listed].entry.score >= threshold)
+		out->listed++;
+	/* In a pooled tie, the times matter only if they decide who is listed. */
+	for (unsigned first = 0, end = 0; first < out->listed; first = end) {
+		while (end < c->count && all[end].entry.score == all[first].entry.score)
+			end++;
+		for (unsigned i = first; end - first > 1 && i < end; i++)
+			all[i].needs_recount =
+				!str_eq_c(contest->ties, "pooled") || end > out->listed;
+	}
+	TRY(recount_and_sort(c, true));
+	out->all.items = arena_alloc(c->ranker->arena, c->count * sizeof(*out->all.items));
+	for (; out->all.count < c->count; out->all.count++)
+		out->all.items[out->all.count] = all[out->all.count].entry;
+	return OK;
+}
+
+struct rc rank_contest(const struct ranker *r, const struct entrant *round,
+                       const struct str_list *ids, struct contest_ranking *out)
+{
+	struct competition c = { .ranker = r, .round = round };
+	struct rc rc;
+
+	*out = (struct contest_ranking){ 0 };
+	if (!ids->count || !ranked_parse(round->contest->measure, &c.ranked))
+		return OK;
+	c.items = memory_new(ids->count * sizeof(*c.items));
+	arena_init(&c.scratch, 65536);
+	rc = rank(&c, ids, out);
+	arena_release(&c.scratch);
+	free(c.items);
+	return rc;
+}
+
+static struct rc add_calls(const struct ranker *r, struct entrant round, struct contest_calls *out)
+{
+	bool teams = str_eq_c(round.contest->entrants, "teams");
+	struct contest_ranking ranking;
+
+	round.kind = teams ? STR("team") : STR("payee");
+	TRY(rank_contest(r, &round, teams ? &r->participants->teams : &r->participants->payees,
+	                 &ranking));
+	for (uint32_t i = 0; i < ranking.listed; i++) {
+		const struct contest_entry *entry = &ranking.all.items[i];
+
+		ARENA_ROOM(r->arena, out->items, out->count, out->capacity);
+		out->items[out->count++] = (struct call){
+			.kind = round.kind,
+			.id = arena_str(r->arena, entry->id),
+			.period = arena_str(r->arena, period_str(&round.ending.period)),
+			.contest_id = arena_str(r->arena, round.contest->contest_id),
+			.has_score = true,
+			.score = entry->score,
+			.has_reached_ms = entry->has_reached_ms,
+			.reached_ms = entry->reached_ms,
+		};
+	}
+	return OK;
+}
+
+struct rc rank_month(const struct ranker *r, int32_t month, struct contest_calls *out)
+{
+	const struct str_list *ids = &r->participants->contests;
+	struct entrant round = { 0 };
+
+	*out = (struct contest_calls){ 0 };
+	while (ending_next(r->reference, month, &round.ending))
+		for (uint32_t i = 0; i < ids->count; i++) {
+			round.contest = contest_of(r->reference, ids->items[i], &round.ending);
+			if (round.contest)
+				TRY(add_calls(r, round, out));
+		}
+	return OK;
+}

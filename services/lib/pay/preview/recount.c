@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "services/lib/pay/preview/recount.h"
+
+void recount_add(struct recount_search *s, struct scored_record record)
+{
+	const struct payee_scopes *owner = &record.owner;
+	bool teams = str_eq_c(s->contest->entrants, "teams");
+	struct recounted *entrant =
+		id_map_find(&s->entrants, teams ? owner->team_id : owner->payee_id);
+	struct str unit_id = s->contest->unit_id;
+
+	if (!entrant || record.day < s->first_day || record.day > s->last_day)
+		return;
+	entrant->found = true;
+	entrant->missing -= record.value;
+	if (record.refund)
+		entrant->missing_refunds += record.value;
+	if (unit_id.ptr && !str_eq(unit_id, owner->team_id) && !str_eq(unit_id, owner->city_id) &&
+	    !str_eq(unit_id, owner->region_id))
+		return;
+	entrant->score += record.value;
+	if (record.time_ms > entrant->reached_ms)
+		entrant->reached_ms = record.time_ms;
+}
+
+bool recount_is_complete(const struct recount_search *s)
+{
+	const struct recounted *entrants = s->entrants.items;
+
+	for (unsigned i = 0; i < s->entrants.count; i++)
+		if (entrants[i].missing || entrants[i].missing_refunds)
+			return false;
+	return true;
+}
+
+struct str_list recount_monthly_keys(const struct recount_search *s, enum key_family family,
+                                     int32_t last_day)
+{
+	const struct str *payees = s->payees.items;
+	struct str_list keys = { 0 };
+
+	for (int32_t day = s->first_day; day <= last_day; day = period_end(PERIOD_MONTH, day)) {
+		struct period_name month = period_of(PERIOD_MONTH, day);
+
+		for (unsigned i = 0; i < s->payees.count; i++) {
+			ARENA_ROOM(s->arena, keys.items, keys.count, keys.room);
+			keys.items[keys.count++] =
+				key_name(KEY(family, payees[i], period_str(&month)), s->arena);
+		}
+	}
+	return keys;
+}
+
+/* The Redis permissions of tallyctl do not allow the commands of payee_orders_read(). */
+struct rc recount_list_orders(const struct recount_search *s, member_fn *each, void *self)
+{
+	const struct str *payees = s->payees.items;
+	struct str_list keys = { .items =
+		                         arena_alloc(s->arena, s->payees.count * sizeof(*payees)) };
+
+	for (; keys.count < s->payees.count; keys.count++)
+		keys.items[keys.count] =
+			key_with_id(KEY_PAYEE_ORDERS, payees[keys.count], s->arena);
+	return records_each_member(s->reader, "ZSCAN", &keys, each, self);
+}
+
+struct payee_scopes scopes_of_split(const struct order_split *split)
+{
+	return (struct payee_scopes){ split->payee_id, split->team_id, split->city_id,
+		                      split->region_id };
+}
+
+bool id_set_add(struct id_map *set, struct str id)
+{
+	return !id_map_find(set, id) && id_map_get(set, arena_str(set->arena, id));
+}
+
+struct str_list id_set_list(const struct id_map *set)
+{
+	return (struct str_list){ .items = set->items, .count = set->count };
+}

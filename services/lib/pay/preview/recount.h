@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Recounts some entrants' results in a contest from the records that still count.
+ *
+ * Aggregates cannot tell when a score was reached, because a correction does not undo their
+ * timestamps, and they are divided by unit only while there is a leaderboard. Orders, visits and
+ * posted pay can answer both questions, whenever the contest was published.
+ *
+ * Everything lives in the recount's arena, and errors are those of record_reader.h.
+ */
+#ifndef TALLY_PAY_RECOUNT_H
+#define TALLY_PAY_RECOUNT_H
+
+#include "services/lib/pay/preview/record_reader.h"
+#include "services/scoreboard/entrant.h"
+
+struct recounted {
+	struct str id;
+	/* The aggregates of all units, minus the records found. The search can end when both are 0. */
+	int64_t missing, missing_refunds;
+	int64_t score, reached_ms; /* These cover only the contest's unit. */
+	bool found;
+};
+
+struct recount_search {
+	const struct record_reader *reader;
+	const struct reference *reference;
+	const struct contest_defined *contest;
+	unsigned ranked; /* The contest's measure, as for ranked_name(). */
+	int32_t first_day, last_day;
+	int64_t last_ms;
+	bool for_ties;
+	struct id_map entrants; /* The items are of type struct recounted. */
+	struct id_map payees; /* The entrants' IDs, or those of everybody who was in their teams. */
+	struct arena *arena;
+};
+
+struct rc recount_sales(struct recount_search *);
+struct rc recount_visits(struct recount_search *);
+struct rc recount_commission(struct recount_search *);
+
+/* ---- shared by those three --------------------------------------------------- */
+
+struct scored_record {
+	struct payee_scopes owner;
+	int32_t day;
+	int64_t value;
+	int64_t time_ms; /* This is 0 if the record does not decide ties. */
+	bool refund;
+};
+/* Ignores a record of another entrant or period. */
+void recount_add(struct recount_search *, struct scored_record);
+bool recount_is_complete(const struct recount_search *);
+/* Returns each payee's key for each month from the period's start to `last_day`. */
+struct str_list recount_monthly_keys(const struct recount_search *, enum key_family,
+                                     int32_t last_day);
+/* Visits the ID and the time of each order in the payees' indexes. */
+struct rc recount_list_orders(const struct recount_search *, member_fn *, void *self);
+struct payee_scopes scopes_of_split(const struct order_split *);
+
+/* These handle an id_map whose items are only IDs. Adding copies the ID, and returns false if it
+ * was already present. */
+bool id_set_add(struct id_map *, struct str id);
+struct str_list id_set_list(const struct id_map *);
+
+#endif

@@ -1,0 +1,193 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""A mistake that is corrected before the close never changes a prize.
+
+Every contest has ties, and the expected ranks follow from the true sales and visits alone. The
+workers also receive wrong sellers, wrong amounts and many records that never happened, in random
+order. The contests are published at a random point in March's events, and before those of April.
+"""
+import json
+import os
+import random
+from collections import Counter, namedtuple
+
+import ctl
+from rig.redis import Redis
+from rig.stage import Stage, main, must
+from rig.workers import PAYROLL, Fleet, tallyctl
+from test_dashboard import Dashboard
+
+MONTHS = ("2026-03", "2026-04")
+AMOUNT, COST = 900_00, 400_00
+PRIZES = [600, 500, 400, 300, 200, 100]
+TEAMS = {"a": "east", "b": "east", "c": "west", "d": "west", "m": "east", "n": "west"}
+AWAY, AWAY_FROM, AWAY_UNTIL = {"m": "west", "n": "east"}, "2026-03-15", "2026-04-15"
+VALUES = {"order_amount": AMOUNT, "revenue": AMOUNT, "margin": AMOUNT - COST,
+          "signed_amount": AMOUNT, "signed_net": AMOUNT, "collected": AMOUNT, "net": AMOUNT,
+          "commission": AMOUNT // 50, "visits_valid": 1}
+SCOPES = {"people": {"entrants": "payees"}, "teams": {"entrants": "teams"},
+          "east": {"entrants": "payees", "unit_id": "east"}}
+CONTESTS = [{"kind": "contest", "contest_id": f"{name}-{measure}", "measure": measure,
+             "period": "month", "prizes": PRIZES, **scope}
+            for measure in VALUES for name, scope in SCOPES.items()]
+# Two sales earn the same under the tiers of level 1 as at the flat rate of level 2.
+TIERS = [{"from": 0, "rate_ppm": 10000}, {"from": AMOUNT, "rate_ppm": 30000}]
+REFERENCE = [
+    *({"kind": "team", "unit_id": team, "parent_id": "c-1", "fund_id": "p-1"}
+      for team in ("east", "west")),
+    {"kind": "plan", "plan_id": "base", "version": 2,
+     "rows": [{"level": 1, "rate_ppm": 0}, {"level": 2, "rate_ppm": 20000}],
+     "components": [{"component_id": "tiers", "on": "collected", "window": "month",
+                     "mode": "step_marginal", "rows": [{"level": 1, "bands": TIERS}]}]},
+    {"kind": "person", "payee_id": "z", "team_id": "t-1", "level": 2},
+    *({"kind": "person", "payee_id": one, "team_id": team, "level": 2 if one in AWAY else 1}
+      for one, team in TEAMS.items()),
+    *({"kind": "person", "payee_id": one, "team_id": teams[one], "level": 2, "valid_from": day}
+      for one in AWAY for day, teams in ((AWAY_FROM, AWAY), (AWAY_UNTIL, TEAMS)))]
+
+Sale = namedtuple("Sale", "id seller ordered at")
+
+
+def random_time(day):
+    return f"{day}T{random.randrange(23):02}:{random.randrange(60):02}:00Z"
+
+
+def true_sales(month):
+    """Each person also signs and collects one order that was placed long before the month."""
+    for seller in TEAMS:
+        for number, day in enumerate((10, 10, 20, 20) if seller in AWAY else (10, 10)):
+            at = random_time(f"{month}-{day}")
+            yield Sale(f"{seller}{number}-{month}", seller,
+                       at if number else "2025-10-01T08:00:00Z", at)
+
+
+def event(kind, key, at, **data):
+    ids = {"customer_key": key, "visit_id": "v"} if kind.startswith("visit") else {"order_id": key}
+    return {"specversion": "1.0", "id": f"{kind}-{key}", "source": "/test", "type": kind,
+            "subject": key, "time": at, "data": {**ids, **data}}
+
+
+def terms(seller, amount):
+    return {"splits": [{"payee_id": seller, "weight": 1}], "amount": amount, "currency": "CNY",
+            "lines": [{"product_id": "x", "quantity": 1, "unit_price": amount, "cost": COST}]}
+
+
+def events_of(sale):
+    money = {"amount": AMOUNT, "currency": "CNY"}
+    wrong = terms(random.choice(list(TEAMS)), AMOUNT * random.choice((1, 2)))
+    return [event("order.created", sale.id, sale.ordered, channel_id="web", **wrong),
+            event("contract.signed", sale.id, sale.at, **money),
+            event("payment.collected", sale.id, sale.at, payment_id="p", **money),
+            event("visit.registered", sale.id, sale.at, channel_id="web", payee_id=sale.seller),
+            event("visit.validated", sale.id, sale.at)]
+
+
+def history_of(month, truth):
+    corrected = "2026-05-02T00:00:00Z"
+    times = [random_time(f"{month}-10") for _ in range(70)]
+    false = [Sale(f"x{n}-{month}", "a", at, at) for n, at in enumerate(times)]
+    corrections = [event("order.amended", sale.id, corrected, **terms(sale.seller, AMOUNT))
+                   for sale in truth]
+    corrections += [event(kind, sale.id, corrected, reason="mistake")
+                    for sale in false for kind in ("order.voided", "visit.voided")]
+    sales = truth + false
+    random.shuffle(sales)
+    random.shuffle(corrections)
+    return [one for sale in sales for one in events_of(sale)] + corrections
+
+
+def send(stage, place, events):
+    for topic, key in (("orders", "order_id"), ("leads", "customer_key")):
+        path = stage.folder / topic
+        path.write_text("".join(f"{one['subject']}\t{json.dumps(one)}\n"
+                                for one in events if key in one["data"]))
+        ctl.produce(place, path, topic)
+    ctl.settle(place)
+
+
+def expected_ranks(contest, month, truth):
+    measure, scores, reached = contest["measure"], Counter(), {}
+    for sale in truth:
+        at = sale.ordered if measure in ("order_amount", "revenue", "margin") else sale.at
+        credited = sale.at if measure == "visits_valid" else sale.ordered
+        team = ({**TEAMS, **AWAY} if AWAY_FROM <= credited < AWAY_UNTIL else TEAMS)[sale.seller]
+        entrant = team if contest["entrants"] == "teams" else sale.seller
+        if at.startswith(month) and contest.get("unit_id", team) == team:
+            scores[entrant] += VALUES[measure]
+            reached[entrant] = max(reached.get(entrant, ""), at)
+    return sorted(scores.items(), key=lambda one: (-one[1], reached[one[0]], one[0]))
+
+
+def expected_prizes(month, truth):
+    prizes = Counter()
+    for contest in CONTESTS:
+        for (entrant, _), prize in zip(expected_ranks(contest, month, truth), PRIZES):
+            prizes[entrant if entrant in TEAMS else "p-1"] += prize
+    return prizes
+
+
+def check_ranks(dashboard, month, truth):
+    rows = {row["contest_id"]: row for row in dashboard.json("contests", month)["rows"]}
+    for contest in CONTESTS:
+        ranks = [(one["id"], one["score"]) for one in rows[contest["contest_id"]]["ranks"]]
+        expected = expected_ranks(contest, month, truth)
+        must(ranks == expected, f"{contest['contest_id']} in {month}: {ranks}, not {expected}")
+
+
+def check_import_preview(stage, place):
+    """Two early sales take third place in five contests, three of them by winning a tie."""
+    path = stage.folder / "sales.csv"
+    path.write_text("Order No,Order Date,Sales Rep,Amount,Paid On\n" +
+                    "".join(f"z{day},2026-03-0{day},z,900.00,2026-03-0{day}\n" for day in (2, 3)))
+    pay = ctl.answer(place, "import", str(path))["pay"]
+    must([one["after"] for one in pay if one["payee_id"] == "z"] ==
+         [2 * VALUES["commission"] + 5 * PRIZES[2]], f"{pay}")
+
+
+def check_close(place, month, truth):
+    expected = expected_prizes(month, truth)
+    for sale in truth:
+        expected[sale.seller] += VALUES["commission"]
+    preview = ctl.answer(place, "period", "close", month, "--dry-run")
+    closed = ctl.answer(place, "period", "close", month)
+    must(closed["digest"] == preview["digest"], f"{preview} became {closed}")
+    with Redis(place.redis_url) as redis:
+        paid = {one: int(redis.command("HGET", f"{place.redis_prefix}pay:{one}:{month}", "payable"))
+                for one in expected}
+    must(paid == expected, f"{month}: {paid}, not {expected}")
+
+
+# contract: contests.ties
+def test():
+    seed = int(os.environ.get("TALLY_SEED") or random.randrange(1 << 32))
+    print(f"seed {seed} (TALLY_SEED)", flush=True)
+    random.seed(seed)
+    truths = {month: list(true_sales(month)) for month in MONTHS}
+    march, april = (history_of(month, truth) for month, truth in truths.items())
+    published = random.randrange(len(march) // 3, len(march))
+    boards = [{**ctl.PEOPLE[0], "boards": {"measures": ["collected"], "periods": ["month"]}}]
+    with Stage("corrected-prizes", own_redis=True) as stage:
+        place = ctl.prepare(stage, partitions=2)
+        tallyctl(place, "publish", str(ctl.write(stage, "rivals.json", REFERENCE)))
+        with Fleet(place, stage.logs, workers=(*PAYROLL, "leads")):
+            send(stage, place, march[:published])
+            rules = ctl.write(stage, "contests.json", CONTESTS + (boards if seed % 2 else []))
+            tallyctl(place, "publish", str(rules))
+            send(stage, place, march[published:] + april)
+            dashboard = Dashboard(place, stage.logs, **{"dashboard.kafka": "yes"})
+            dashboard.start()
+            try:
+                dashboard.ready()
+                for month, truth in truths.items():
+                    check_ranks(dashboard, month, truth)
+            finally:
+                dashboard.kill()
+            tallyctl(place, "archive", "--older-than", "30d")
+            ctl.eventually(lambda: not ctl.order(place, "a0-2026-03"), "nothing was archived")
+            check_import_preview(stage, place)
+            for month, truth in truths.items():
+                check_close(place, month, truth)
+
+
+if __name__ == "__main__":
+    main(test)
