@@ -90,7 +90,8 @@ static void print_comparison(const struct upgrade *u, struct buf *out)
 {
 	if (u->pay.count)
 		buf_put_lit(out, "\nposted pay does not change, but the new rules would have paid "
-		                 "recent events differently:\n");
+		                 "recent events differently.\nThe amounts are not statements: they "
+		                 "cover only those events, as if they had arrived today:\n");
 	else if (u->compared)
 		buf_put_lit(out, "\nthe comparison of recent events found no difference in pay\n");
 	pay_changes_put_text(&u->pay, PAY_ROWS_MAX, out);
