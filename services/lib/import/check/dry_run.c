@@ -11,9 +11,10 @@
 
 #define EXAMPLE_ATTEMPTS 50
 
-struct held_credit {
-	const struct diff *diff;
-	struct credit credit;
+struct held_entry {
+	const struct diff *diff; /* This is set only for a credit that an imported event caused. */
+	const struct output *output;
+	void *record;
 };
 
 struct order_document {
@@ -78,21 +79,24 @@ static void on_rejected(void *self, const struct preview_rejection *rejection)
 		report(rejection->worker, &run->events[rejection->tag], rejection->reason, name);
 }
 
-/* Credits are held until the batch ends, because a later event can still invalidate their order. */
+/* Entries are held until the batch ends, because a later event can invalidate their record. */
 static bool on_entry(void *self, int64_t tag, const struct output *output, const void *entry)
 {
 	struct dry_run *run = self;
 	struct arena *arena = run->baseline->context->batch;
-	struct held_credit *held;
+	bool is_credit = output->data == &credit_type;
+	bool affects_pay = is_credit || output->data == &activity_type ||
+	                   (output->form == OUTPUT_SUMMED && run->needs_sums);
+	struct held_entry *held;
 
-	if (output->form == OUTPUT_SUMMED || output->data == &activity_type)
-		return true;
-	if (output->data != &credit_type || tag == PREVIEW_NO_TAG)
-		return output->data == &credit_type;
-	ARENA_ROOM(arena, run->credits, run->credit_count, run->credit_capacity);
-	held = &run->credits[run->credit_count++];
-	held->diff = run->events[tag].diff;
-	record_copy(&credit_type, entry, &held->credit, arena);
+	if (!affects_pay || !run->holding)
+		return affects_pay;
+	ARENA_ROOM(arena, run->entries, run->entry_count, run->entry_capacity);
+	held = &run->entries[run->entry_count++];
+	held->diff = is_credit && tag != PREVIEW_NO_TAG ? run->events[tag].diff : NULL;
+	held->output = output;
+	held->record = arena_alloc(arena, output->data->size);
+	record_copy(output->data, entry, held->record, arena);
 	return false;
 }
 
@@ -175,6 +179,7 @@ struct rc dry_run_open(struct baseline *baseline, struct dry_run *out)
 	add_worker(&setup, &commissions_worker, 0);
 	preview_include_awards(&setup);
 	TRY(stored_state_use(baseline->context->session, &setup));
+	out->needs_sums = setup.aggregates;
 	out->stored = setup.state;
 	if (setup.state.load)
 		setup.state = (struct preview_state){ out, load };
@@ -209,26 +214,75 @@ static struct rc try_example(struct dry_run *run, const struct diff *diff)
 	return OK;
 }
 
-static struct rc apply_credits(struct dry_run *run)
+static bool is_last_credit(const struct dry_run *run, unsigned index)
 {
-	for (unsigned i = 0; i < run->credit_count; i++) {
-		const struct held_credit *held = &run->credits[i];
+	for (unsigned i = index + 1; i < run->entry_count; i++)
+		if (run->entries[i].diff)
+			return run->entries[i].diff != run->entries[index].diff;
+	return true;
+}
 
-		if (held->diff->record->invalid)
-			continue;
-		preview_add_entry(run->preview, &commissions_worker, &credit_type, &held->credit);
-		if (run->example_attempts &&
-		    (i + 1 == run->credit_count || held[1].diff != held->diff))
+static struct rc apply_entries(struct dry_run *run)
+{
+	for (unsigned i = 0; i < run->entry_count; i++) {
+		const struct held_entry *held = &run->entries[i];
+
+		if (held->output->form == OUTPUT_SUMMED)
+			preview_add_sum(run->preview, held->output, held->record);
+		else
+			preview_add_entry(run->preview, &commissions_worker, held->output->data,
+			                  held->record);
+		if (run->example_attempts && held->diff && is_last_credit(run, i))
 			TRY(try_example(run, held->diff));
 	}
 	return preview_run(run->preview);
+}
+
+static struct rc run_events(struct dry_run *run, const struct worker *worker,
+                            const struct diff *diffs, unsigned count)
+{
+	struct arena *arena = run->baseline->context->batch;
+
+	run->event_count = run->entry_count = 0;
+	run->incomplete = ID_MAP(struct incomplete_order, arena);
+	for (const struct diff *diff = diffs; diff < diffs + count; diff++)
+		for (const struct diff_event *e = diff->events; e && !diff->record->invalid;
+		     e = e->next) {
+			ARENA_ROOM(arena, run->events, run->event_count, run->event_capacity);
+			run->events[run->event_count] = *e;
+			preview_add_event(run->preview, worker, e->key, e->value,
+			                  run->event_count++);
+		}
+	return preview_run(run->preview);
+}
+
+static bool ran_invalid_record(const struct dry_run *run)
+{
+	for (unsigned i = 0; i < run->event_count; i++)
+		if (run->events[i].diff->record->invalid)
+			return true;
+	return false;
+}
+
+/* A summed entry combines many records, so one record's part cannot be removed from it. If a
+ * rejection invalidates a record, the batch therefore runs again without that record. */
+static struct rc run_valid_events(struct dry_run *run, const struct worker *worker,
+                                  const struct diff *diffs, unsigned count)
+{
+	run->holding = worker != &commissions_worker;
+	TRY(run_events(run, worker, diffs, count));
+	while (run->holding && ran_invalid_record(run)) {
+		preview_forget(run->preview, worker);
+		TRY(run_events(run, worker, diffs, count));
+	}
+	run->holding = false;
+	return apply_entries(run);
 }
 
 struct rc dry_run_batch(struct dry_run *run, enum record_kind kind, const struct diff *diffs,
                         unsigned count)
 {
 	const struct worker *worker = run->baseline->destinations[kind].fleet.worker;
-	unsigned capacity = 0;
 
 	*run = (struct dry_run){
 		.baseline = run->baseline,
@@ -237,27 +291,17 @@ struct rc dry_run_batch(struct dry_run *run, enum record_kind kind, const struct
 		.facts = run->facts,
 		.preview = run->preview,
 		.stored = run->stored,
+		.needs_sums = run->needs_sums,
 		.incomplete_orders = run->incomplete_orders,
 		.overpayment_notes = run->overpayment_notes,
 		.documents = ID_MAP(struct order_document, run->baseline->context->batch),
-		.incomplete = ID_MAP(struct incomplete_order, run->baseline->context->batch),
 	};
 	for (unsigned i = 0; kind == RECORD_ORDER && i < count; i++) {
 		struct order_document *order = id_map_get(&run->documents, diffs[i].record->id);
 
 		order->text = diffs[i].stored;
 	}
-	for (const struct diff *diff = diffs; diff < diffs + count; diff++)
-		for (const struct diff_event *e = diff->events; e && !diff->record->invalid;
-		     e = e->next) {
-			ARENA_ROOM(run->baseline->context->batch, run->events, run->event_count,
-			           capacity);
-			run->events[run->event_count] = *e;
-			preview_add_event(run->preview, worker, e->key, e->value,
-			                  run->event_count++);
-		}
-	TRY(preview_run(run->preview));
-	TRY(apply_credits(run));
+	TRY(run_valid_events(run, worker, diffs, count));
 	count_incomplete(run);
 	if (kind == RECORD_ORDER) {
 		absent_facts_add_orders(&run->facts, run->preview);

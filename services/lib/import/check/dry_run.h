@@ -16,6 +16,7 @@ struct dry_run {
 	struct absent_facts facts;
 	struct preview *preview;
 	struct preview_state stored;
+	bool needs_sums;
 	unsigned incomplete_orders; /* These orders lack a cost or fact that their plan needs. */
 	struct id_map overpayment_notes;
 	struct worked_order example;
@@ -23,9 +24,10 @@ struct dry_run {
 		example_attempts; /* The number of orders that may still be tried as the example. */
 	/* These belong to the current batch. An event's tag is its index. */
 	struct diff_event *events;
-	struct held_credit *credits;
+	struct held_entry *entries;
 	struct id_map documents, incomplete;
-	unsigned event_count, credit_count, credit_capacity;
+	unsigned event_count, event_capacity, entry_count, entry_capacity;
+	bool holding;
 };
 
 /* The run must not be moved afterwards. The caller frees its preview, even after a failure. */
