@@ -59,6 +59,9 @@ class Importer:
         must(done.returncode == status, f"{files}: {done.returncode} {done.stdout}{done.stderr}")
         return json.loads(done.stdout or "{}") | {"stderr": done.stderr}
 
+    def preview(self, name, header, *rows):
+        return self.run(section(name, header), "--skip-invalid", data=table(header, *rows))
+
     def load(self, name, header, *rows):
         result = self.run(section(name, header), "--yes", data="\n".join([header, *rows]))
         must(result["reconciled"] and all(m["file"] == m["stored"] for m in result["months"]),
@@ -114,6 +117,12 @@ class Importer:
         (self.folder / "event.json").write_text(json.dumps(event))
         tallyctl(self.place, "send", str(self.folder / "event.json"), "--wait")
         self.run(section("orders", "order_id"), "--yes", data=f"order_id\n{order_id}")
+
+
+def payouts(result):
+    must("payouts_error" not in result, f"{result}")
+    members = ("payee_id", "month", "before", "after", "earnings_change", "debt_change")
+    return [tuple(row[name] for name in members) for row in result["payouts"]]
 
 
 def pay_change(result):

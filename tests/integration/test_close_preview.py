@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import ctl
 import workbook
+from imports import Importer, payouts, section, table
 from rig import Place
 from rig.stage import Stage, main, must
 from rig.users import User, sso_settings
@@ -101,6 +102,22 @@ def check_awards_in_previews(stage: Stage, place: Place) -> None:
         dashboard.kill()
 
 
+def check_skipped_order(im: Importer) -> None:
+    """Order o-9 would win the prize, but the worker rejects its second payment."""
+    orders, payments = "order_id,time,payee_id,amount", "order_id,payment_id,time,amount"
+    result = im.run(
+        section("orders", orders, "file = orders.csv")
+        + section("payments", payments, "file = payments.csv"), "--skip-invalid",
+        orders=table(orders, "o-8,2026-03-05,seller,1000", "o-9,2026-03-05,seller,40001"),
+        payments=table(payments, "o-8,a,2026-03-06,1000", "o-9,b,2026-03-06,40000",
+                       "o-9,c,2090-03-06,1"))
+    must("time_out_of_range" in result["stderr"], result["stderr"])
+    expect([(one["payee_id"], one["after"]) for one in result["pay"]],
+           [("manager", 1050_00), ("seller", 1550_00)])
+    expect(payouts(result), [("manager", "2026-03", 1000_00, 1050_00, 50_00, 0),
+                             ("seller", "2026-03", 1500_00, 1550_00, 50_00, 0)])
+
+
 def check_ledger(stage: Stage, place: Place) -> None:
     order, payment = sale("may", "seller", 12000_00, "2026-05-05")
     refund = ctl.refunded("may", "p", "r", 1000_00) | {"time": "2026-05-06T00:00:00Z"}
@@ -161,6 +178,7 @@ def close_months(stage: Stage) -> None:
                    target("team:t-1", 2027, 1)]
         tallyctl(place, "publish", str(ctl.write(stage, "changed.json", changed)))
         check_awards_in_previews(stage, place)
+        check_skipped_order(Importer(stage, place))
         must_close_as_previewed(
             place, "2026-03",
             {"seller": 1500_00, "manager": 1000_00, "no-target": 300_00, "guaranteed": 700_00},

@@ -91,6 +91,8 @@ def activities_return_after_an_undo(im):
     load(im, "activities", referral(3))
     must(pay_change(undo(im)) == {"Una": -6}, "the new activity was not voided")
     load(im, "activities", referral(3))
+    skipped = im.preview("activities", HEADERS["activities"], referral(3).replace("2020", "2090"))
+    must(skipped["invalid"] == 1 and not skipped["pay"], f"a skipped change has pay: {skipped}")
     shows(load(im, "activities", referral(9)), "applied quantity: 3 -> 9")
     shows(undo(im), "applied quantity: 9 -> 3")
     im.expect("pay:Una:2020-04", payable=600)

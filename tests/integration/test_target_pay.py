@@ -4,6 +4,7 @@
 import json
 
 import ctl
+from imports import Importer, payouts
 from rig.redis import Redis
 from rig.stage import Stage, main, must
 from rig.workers import PAYROLL, Fleet, tallyctl
@@ -90,6 +91,9 @@ def check_close(stage, place):
     ctl.send(place, [ctl.created("late", "bo", 100_00)])
     april = ctl.answer(place, "period", "close", "2026-04")
     expect({one["subject"] for one in april["warnings"] if one["kind"] == "missing_target"}, {"bo"})
+    score = Importer(stage, place).preview("kpis", "kpi_id,scope,period,value",
+                                           "service,payee:ann,2026-05,70")
+    expect(payouts(score), [("ann", "2026-05", 0, 700_00, 700_00, 0)])
 
 
 def store_alert(place, measure):

@@ -156,6 +156,26 @@ static void previews_start_from_stored_pay(void **state)
 	preview_free(idle);
 }
 
+static void a_branch_leaves_its_base_unchanged(void **state)
+{
+	struct fixture *f = *state;
+	struct preview *base, *with, *without;
+
+	f->options.state = (struct preview_state){ &(bool){ true }, load_pay };
+	base = sell(f, 2);
+	assert_true(rc_ok(preview_run(base)));
+	with = preview_branch_new((struct preview_base){ base, true });
+	without = preview_branch_new((struct preview_base){ base, false });
+	assert_pay(preview_compare_pay(without, with, &f->arena), 500, 700);
+	add(f, with, 0, "payment.refunded", "\"payment_id\":\"p\",\"refund_id\":\"r\"", 0);
+	assert_true(rc_ok(preview_run(with)));
+	assert_pay(preview_compare_pay(without, with, &f->arena), 500, 600);
+	assert_pay(preview_pay(base, &f->arena), 500, 700);
+	preview_free(with);
+	preview_free(without);
+	preview_free(base);
+}
+
 static void a_failed_load_in_an_early_batch_is_reported(void **state)
 {
 	struct fixture *f = *state;
@@ -174,6 +194,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(tags_and_pay_span_batches, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(previews_start_from_stored_pay, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(a_branch_leaves_its_base_unchanged, set_up,
+		                                tear_down),
 		cmocka_unit_test_setup_teardown(a_failed_load_in_an_early_batch_is_reported, set_up,
 		                                tear_down),
 	};

@@ -36,7 +36,9 @@ schemas:
     description: The effect of a correction.
     members:
       changed: integer | The number of changed orders or retried events.
-      pay: PayChange[] | Each affected person's pay before and after the correction.
+      pay: PayChange[] | Each affected person's earnings before and after the correction.
+      payouts?: PayoutChange[] | The effect on the statements of open months.
+      payouts_error?: string | The reason why `payouts` could not be calculated.
       digest: string | Identifies the changes.
   ReassignmentRequest:
     description: The correct sellers of an order.

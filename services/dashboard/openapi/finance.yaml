@@ -234,7 +234,9 @@ schemas:
       currency: string | The company's currency.
       posted_period: Month | The month of the statement.
       posted_before: boolean | True if an earlier request posted the adjustment.
-      pay?: PayChange[] | In a preview, the payee's pay before and after the adjustment.
+      pay?: PayChange[] | In a preview, the payee's earnings before and after the adjustment.
+      payouts?: PayoutChange[] | The effect on the statements of open months.
+      payouts_error?: string | The reason why `payouts` could not be calculated.
   PlanVersions:
     description: The published commission plans.
     extends: [Base]
@@ -297,10 +299,23 @@ schemas:
     members:
       records: integer | The number of records in the files.
       changed: integer | The number of new, changed or ended records.
-      pay?: PayChange[] | In a preview, each affected person's pay before and after the change.
+      pay?: PayChange[] | In a preview, each affected person's earnings before and after the change.
+      payouts?: PayoutChange[] | The effect on the statements of open months.
+      payouts_error?: string | The reason why `payouts` could not be calculated.
       recalculate_since?: Day | If present, `pay` assumes a recalculation of the orders since this day.
       recalculate_units?: boolean | True if that recalculation needs `--units`, because managers change.
       pay_error?: string | The reason why `pay` could not be calculated.
+  PayoutChange:
+    description: A payee's payout for one month, after draws, guarantees and debts.
+    members:
+      payee_id: string | The payee.
+      name?: string | The payee's name.
+      month: Month | The month of the statement.
+      before: Money | The statement's `settled` amount without the change.
+      after: Money | The statement's `settled` amount with the change.
+      currency: string | The company's currency.
+      earnings_change: Money | The difference in earnings, excluding corrections of guarantees.
+      debt_change: Money | The debt that the change adds in this month. It is negative if the debt falls.
   PayChange:
     description: A payee's earnings for one month, before debts and draws.
     members:
@@ -349,7 +364,9 @@ schemas:
       other_change_counts: integer{} | The number of those differences with each outcome.
       missing_orders: ImportMissingOrder[] | The first 1,000 stored orders of this source and date range that the files lack.
       missing_order_count: integer | The number of such orders.
-      pay: PayChange[] | Each affected person's pay before and after the import.
+      pay: PayChange[] | Each affected person's earnings before and after the import.
+      payouts?: PayoutChange[] | The effect on the statements of open months.
+      payouts_error?: string | The reason why `payouts` could not be calculated.
       questions: object[] | The open questions, which only an error response has. Each has `id`, `text`, `samples` and `choices`.
   ImportChange:
     description: A difference between a stored order and the files.

@@ -17,7 +17,9 @@ async function submit(values) {
 		preview.payee_name ? `${preview.payee_name} (${preview.payee_id})` : preview.payee_id, f.monthName(values.month)];
 	if (!await confirmed(word("adjustQuestion"),
 		[word(preview.amount > 0 ? "adjustAdds" : "adjustDeducts", ...facts), values.reason,
-			...preview.pay.map((row) => word("adjustEffect", f.money(row.before), f.money(row.after)))], word("adjustPost")))
+			...preview.pay.map((row) => word("adjustEffect", f.money(row.before), f.money(row.after))),
+			...(preview.payouts ?? []).map((row) =>
+				word("adjustPayout", f.monthName(row.month), f.money(row.after), f.money(row.before)))], word("adjustPost")))
 		return null;
 	const id = sessionStorage.getItem(key) ?? preview.adjustment_id;
 	sessionStorage.setItem(key, id);
@@ -61,6 +63,7 @@ teach({
 	adjustAdds: ["{0} will be added to the pay of {1} for {2}.", "将为 {1} 的{2}收入增加 {0}。"],
 	adjustDeducts: ["{0} will be deducted from the pay of {1} for {2}.", "将从 {1} 的{2}收入中扣除 {0}。"],
 	adjustEffect: ["The earnings change from {0} to {1}.", "收入将由 {0} 变为 {1}。"],
+	adjustPayout: ["The payout for {0} is {1} with this adjustment, and {2} without it.", "{0}的实发金额调整后为 {1}，调整前为 {2}。"],
 	adjustPost: ["Post adjustment", "提交调整"],
 	adjustPosted: ["An adjustment of {0} for {1} was posted to {2}.", "{1} 的调整 {0} 已计入{2}。"],
 });

@@ -10,13 +10,13 @@ import { teach, word } from "./words.js";
 
 /** @type {import("./review.js").Operation} */
 const RECALCULATE = { route: "recalculations", action: "correctRecalculate", report: (result) => [
-	node("p", {}, word("correctOrders", f.count(result.changed))), payChanges(result.pay), payNotes(result),
+	node("p", {}, word("correctOrders", f.count(result.changed))), payChanges(result), payNotes(result),
 	result.unrated ? node("p", { class: "warn acts" }, word("correctUnrated", f.count(result.unrated)),
 		result.unrated_orders.map((/** @type {string} */ id) => link(id, "order", id))) : null] };
 
 /** @type {import("./review.js").Operation} */
 const RETRY = { route: "retries", action: "correctRetry", report: (result) => [
-	node("p", {}, word("correctEvents", f.count(result.changed))), payChanges(result.pay), payNotes(result),
+	node("p", {}, word("correctEvents", f.count(result.changed))), payChanges(result), payNotes(result),
 	result.remaining ? node("p", { class: "warn" }, word("correctRemaining", f.count(result.remaining))) : null] };
 
 /**

@@ -27,7 +27,7 @@ export async function reassign(id) {
 		request: (values) => ({ order_id: id, splits: [...rows.children]
 			.map((_, index) => ({ payee_id: values[`seller${index}`], weight: Number(values[`weight${index}`]) }))
 			.filter((split) => split.payee_id) }),
-		report: (result) => [payChanges(result.pay), payNotes(result)],
+		report: (result) => [payChanges(result), payNotes(result)],
 	}), node("p", {}, link(word("reassignBack"), "order", id))];
 }
 

@@ -37,7 +37,7 @@ function salesTables(result) {
 /** @param {any} result */
 export const report = (result) => [result.months ? salesTables(result)
 	: node("p", {}, word("uploadChanged", f.count(result.changed), f.count(result.records))),
-payChanges(result.pay), payNotes(result),
+payChanges(result), payNotes(result),
 orderChanges(result), referenceChanges(result), unknownSellers(result), findings(result)];
 
 /** @param {Error & {body?: any}} error */

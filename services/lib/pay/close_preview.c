@@ -124,8 +124,7 @@ static struct rc request_statements(struct close_preview *p, struct str_list pay
                                     int32_t first_day)
 {
 	struct pay_scores_request request = { &p->request.reference, payees, first_day,
-		                              p->request.now_ms,
-		                              p->request.reader ? NULL : p->workers };
+		                              p->request.now_ms, p->workers };
 	struct query q = query_on(p->request.reader, &p->memory);
 	struct pay_scores scores;
 
@@ -137,14 +136,11 @@ static struct rc request_statements(struct close_preview *p, struct str_list pay
 	return OK;
 }
 
-static struct rc close_month(struct close_preview *p, int32_t first_day)
+struct rc close_preview_month(struct close_preview *p, int32_t first_day, struct str_list payees)
 {
 	const struct reference *ref = &p->request.reference;
 	struct period_name month = period_of(PERIOD_MONTH, first_day);
-	struct str_list payees = p->participants.payees;
 
-	if (p->request.payee_id.ptr)
-		payees = (struct str_list){ .items = &p->request.payee_id, .count = 1 };
 	if (first_day <= p->request.first_day &&
 	    reference_month_end_ms(ref, first_day) <= p->request.now_ms)
 		TRY(post_awards(p, first_day, period_str(&month)));
@@ -157,6 +153,14 @@ static struct rc close_month(struct close_preview *p, int32_t first_day)
 		return rc_fail(RC_DATA, "the workers would reject the close of %.*s: %s",
 		               STR_ARG(period_str(&month)), reason_code(p->rejection));
 	return OK;
+}
+
+static struct rc close_month(struct close_preview *p, int32_t first_day)
+{
+	struct str_list one = { .items = &p->request.payee_id, .count = 1 };
+
+	return close_preview_month(p, first_day,
+	                           p->request.payee_id.ptr ? one : p->participants.payees);
 }
 
 /* A quarter or year adopts a changed target when its last month closes. */
@@ -242,6 +246,7 @@ struct rc close_preview_start(const struct close_preview_request *request, struc
 	const struct reference *ref = &p->request.reference;
 	struct preview_options options = { .now_ms = request->now_ms,
 		                           .state = { p, load },
+		                           .base = request->base,
 		                           .observer = { .self = p,
 		                                         .rejected = on_rejected,
 		                                         .entry = on_entry,

@@ -30,6 +30,7 @@ struct close_preview_request {
 	struct preview_state state;
 	struct preview_state
 		orders; /* If set, contests read orders through it, to find archived ones. */
+	struct preview_base base; /* If set, the workers continue from another preview. */
 	/* These optional members save work when one payee's open month is previewed. */
 	const struct close_participants *participants;
 	struct award_cache *award_cache;
@@ -70,6 +71,9 @@ struct rc close_preview_finish(struct close_preview *);
 /* Closes one month as if it had ended, and replaces the results with that month's. A caller can use
  * this instead of close_preview_finish() to close consecutive months, with new input for each. */
 struct rc close_preview_next(struct close_preview *, int32_t first_day);
+/* Closes one open month, with statements only for these payees. A caller can use this instead of
+ * close_preview_finish() for consecutive months, and then read close_preview_entity(). */
+struct rc close_preview_month(struct close_preview *, int32_t first_day, struct str_list payees);
 /* A zeroed preview can also be released. */
 void close_preview_release(struct close_preview *);
 /* Returns the entity "<id>:<period>" as the close leaves it: pay, totals, a pool or a contest.

@@ -54,12 +54,14 @@ static void queue_read(struct query *q, const struct pay_scores_request *request
 	struct str kpi_id = kpi_of_measure(lookup->component->measure);
 	struct key_spec kpi_key = KEY(KEY_KPI, kpi_id, lookup->kind, lookup->id);
 
-	if (kpi_id.ptr && request->offline) {
-		lookup->series = series_in_preview(request->offline, key_name(kpi_key, q->arena));
-	} else if (kpi_id.ptr) {
+	if (kpi_id.ptr && request->workers)
+		lookup->series = series_in_preview(request->workers, key_name(kpi_key, q->arena));
+	if (lookup->series || !q->reader)
+		return;
+	if (kpi_id.ptr) {
 		lookup->series = QUERY_RECORD(q, kpi_series, kpi_key);
 		all->reads_kpis = true;
-	} else if (!request->offline) {
+	} else {
 		/* The monitor is read first, so a score that is written in between is not missed. */
 		lookup->monitor =
 			QUERY_RECORD(q, targets, KEY(KEY_TARGET, lookup->kind, lookup->id));

@@ -18,7 +18,8 @@ struct pay_scores_request {
 	struct str_list payees;
 	int32_t first_day;
 	int64_t now_ms;
-	struct preview *offline; /* If set, KPIs come from these workers, and Redis is not read. */
+	/* If set, the KPIs of these workers take precedence, and the query needs no reader. */
+	struct preview *workers;
 };
 
 struct missing_score {

@@ -79,7 +79,7 @@ static void put_text(const struct recalculate_result *result, struct invocation 
 	           result->orders, result->changed);
 	if (result->pay.count)
 		buf_put_char(out, '\n');
-	pay_changes_put_text(&result->pay, result->pay.count, out);
+	pay_changes_put_text(&result->pay, pay_changes_rows(&result->pay), out);
 	put_carryovers(result, to);
 	put_moves(result, to);
 	if (result->unrated)

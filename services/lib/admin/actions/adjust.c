@@ -9,6 +9,7 @@
 #include "services/lib/admin/orders/stored_state.h"
 #include "services/lib/admin/progress.h"
 #include "services/lib/admin/words.h"
+#include "services/lib/pay/payout_preview.h"
 #include "services/lib/pay/preview/awards.h"
 #include "services/lib/query/query.h"
 #include "services/lib/query/snapshot.h"
@@ -172,7 +173,7 @@ static struct rc calculate_pay(struct session *session, int64_t time_ms, struct 
 	preview_add_event(preview, &commissions_worker, letter.key, buf_str(&event), 0);
 	rc = preview_run(preview);
 	if (rc_ok(rc))
-		rc = preview_pay_with_awards(preview, session->memory, &out->pay);
+		rc = payout_preview_run(preview, session_query(session), &out->pay);
 	preview_free(preview);
 	return rc;
 }

@@ -7,7 +7,7 @@
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/orders/order_reader.h"
 #include "services/lib/admin/words.h"
-#include "services/lib/pay/preview/awards.h"
+#include "services/lib/pay/payout_preview.h"
 
 struct reassignment {
 	struct session *session;
@@ -102,7 +102,7 @@ static struct rc reassign(struct reassignment *r, struct correction_result *out)
 	letter.said = arena_printf(session->memory, "%.*s\n%" PRId64, STR_ARG(id), letter.time_ms);
 	TRY(simulate(r, &letter, &after));
 	out->changed = 1;
-	TRY(preview_pay_with_awards(r->preview, session->memory, &out->pay));
+	TRY(payout_preview_run(r->preview, session_query(session), &out->pay));
 	digest_add(&out->digest, before);
 	digest_add_record(&out->digest, &order_amended_type, &amendment);
 	digest_add_pay(&out->digest, &out->pay);

@@ -3,7 +3,7 @@
 
 #include "services/lib/admin/dlq/redrive.h"
 #include "services/lib/admin/letter.h"
-#include "services/lib/pay/preview/awards.h"
+#include "services/lib/pay/payout_preview.h"
 
 struct retry {
 	struct preview *preview;
@@ -59,7 +59,7 @@ static struct rc retry(struct session *session, const struct correction_request 
 	TRY(redrive_run(session, &redrive, NULL, r, &state));
 	TRY(preview_run(r->preview));
 	r->result->remaining += count_skipped(&state);
-	TRY(preview_pay_with_awards(r->preview, session->memory, &result->pay));
+	TRY(payout_preview_run(r->preview, session_query(session), &result->pay));
 	digest_add_pay(&result->digest, &result->pay);
 	if (request->preview || !result->changed)
 		return OK;

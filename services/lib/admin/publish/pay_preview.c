@@ -12,12 +12,15 @@
 #include "services/lib/admin/outputs.h"
 #include "services/lib/admin/recalculate/recalculate.h"
 #include "services/lib/pay/close_preview.h"
+#include "services/lib/pay/payout_preview.h"
 
 struct comparison {
 	const struct reference_set *set;
 	int64_t orders_since_ms, first_changed_ms; /* INT64_MAX means that no order is affected. */
-	bool affects_close, changes_managers;
+	bool affects_close, affects_draws, changes_managers;
 	struct reference_store *published, *proposed;
+	struct close_preview
+		recalculated; /* This closes no month, and is the base of the others. */
 	struct close_preview before, after;
 };
 
@@ -43,6 +46,7 @@ static void note_effect(struct comparison *s, const struct definition *d)
 		return;
 	if (affects_orders && d->from_ms < s->set->now_ms && d->from_ms < s->orders_since_ms)
 		s->orders_since_ms = d->from_ms;
+	s->affects_draws |= type == &draw_defined_type || type == &person_defined_type;
 	s->affects_close |= type == &target_defined_type || type == &contest_defined_type ||
 	                    type == &pool_defined_type || type == &scorecard_defined_type ||
 	                    type == &unit_defined_type;
@@ -65,7 +69,7 @@ static int32_t day_of(const struct reference_store *store, int64_t at_ms)
 }
 
 static struct rc start(const struct reference_set *set, const struct reference_store *store,
-                       struct close_preview *out)
+                       struct preview_base base, struct close_preview *out)
 {
 	struct close_preview_request request = {
 		.reference = { store, reference_store_newest_end(store),
@@ -74,6 +78,7 @@ static struct rc start(const struct reference_set *set, const struct reference_s
 		.now_ms = set->now_ms,
 		.reader = set->session->reader,
 		.orders = stored_state_of(set->session),
+		.base = base,
 		.all_open_windows = true,
 	};
 
@@ -90,22 +95,25 @@ static struct rc calculate(struct comparison *s, struct pay_preview *out)
 		.examined = note_order,
 		.self = s,
 	};
+	struct preview *base;
 	char date[10];
 
 	TRY(reference_read(session, s->published));
 	TRY(reference_read(session, s->proposed));
 	pay_preview_add_records(&s->set->document, s->proposed);
-	TRY(start(s->set, s->published, &s->before));
-	TRY(start(s->set, s->proposed, &s->after));
-	recalculation.commissions = s->after.workers;
+	TRY(start(s->set, s->proposed, (struct preview_base){ 0 }, &s->recalculated));
+	recalculation.commissions = base = s->recalculated.workers;
 	if (s->orders_since_ms != INT64_MAX)
 		TRY(recalculate_in_memory(session, recalculation,
 		                          order_range_of(&recalculation.filter)));
+	TRY(start(s->set, s->published, (struct preview_base){ base, false }, &s->before));
+	TRY(start(s->set, s->proposed, (struct preview_base){ base, true }, &s->after));
 	if (s->affects_close || reference_store_has_awards(s->proposed)) {
 		TRY(close_preview_finish(&s->before));
 		TRY(close_preview_finish(&s->after));
 	}
 	out->changes = preview_compare_pay(s->before.workers, s->after.workers, session->memory);
+	payout_preview_add(base, s->published, session_query(session), &out->changes);
 	/* Unpaid orders need the recalculation too, although it changes no pay yet. */
 	if (s->first_changed_ms != INT64_MAX) {
 		date_format(day_of(s->proposed, s->first_changed_ms), date);
@@ -125,7 +133,7 @@ struct pay_preview pay_preview_of(const struct reference_set *set)
 	for (unsigned i = 0; i < set->document.count; i++)
 		note_effect(&s, &set->document.definitions[i]);
 	if (catalog_newest_end(set->catalog) < 0 ||
-	    (s.orders_since_ms == INT64_MAX && !s.affects_close))
+	    (s.orders_since_ms == INT64_MAX && !s.affects_close && !s.affects_draws))
 		return result;
 	s.published = reference_store_new();
 	s.proposed = reference_store_new();
@@ -133,6 +141,7 @@ struct pay_preview pay_preview_of(const struct reference_set *set)
 		result.error = arena_str(set->session->memory, str_from_c(rc_text()));
 	close_preview_release(&s.before);
 	close_preview_release(&s.after);
+	close_preview_release(&s.recalculated);
 	reference_store_free(s.published);
 	reference_store_free(s.proposed);
 	return result;

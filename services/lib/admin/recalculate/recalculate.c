@@ -12,6 +12,7 @@
 #include "services/lib/admin/outputs.h"
 #include "services/lib/admin/progress.h"
 #include "services/lib/admin/words.h"
+#include "services/lib/pay/payout_preview.h"
 #include "services/lib/pay/preview/awards.h"
 #include "services/orders/crediting.h"
 #include "services/orders/customers.h"
@@ -235,8 +236,8 @@ static struct rc find_changed(struct run *r)
 		                  &r->result->closed_windows.items[i]);
 	rc = recalculate_in_memory(r->session, settings, order_range_of(&r->filter));
 	if (rc_ok(rc))
-		rc = preview_pay_with_awards(settings.commissions, r->session->memory,
-		                             &r->result->pay);
+		rc = payout_preview_run(settings.commissions, session_query(r->session),
+		                        &r->result->pay);
 	preview_free(settings.commissions);
 	id_map_sort(&r->result->carryovers, id_map_by_id);
 	id_map_sort(&r->result->moves, id_map_by_id);

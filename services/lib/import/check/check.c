@@ -14,7 +14,7 @@
 #include "services/lib/import/diff/pass.h"
 #include "services/lib/import/read/sellers.h"
 #include "services/lib/import/read/value.h"
-#include "services/lib/pay/preview/awards.h"
+#include "services/lib/pay/payout_preview.h"
 
 struct summary {
 	struct comparison *comparison;
@@ -126,8 +126,11 @@ static struct rc check_batch(void *self, enum record_kind kind, struct diff *dif
 	struct summary *summary = self;
 	struct import_result *result = summary->result;
 
-	for (unsigned i = 0; i < count; i++)
+	for (unsigned i = 0; i < count; i++) {
 		credit_numbers_check(&diffs[i], &summary->checked_series);
+		if (missing_is_excluded(&diffs[i]))
+			missing_report_excluded(&diffs[i]);
+	}
 	TRY(dry_run_batch(&summary->dry_run, kind, diffs, count));
 	for (struct diff *diff = diffs; diff < diffs + count; diff++) {
 		struct import_counts *counts = counts_of(result, kind, diff->record);
@@ -137,8 +140,6 @@ static struct rc check_batch(void *self, enum record_kind kind, struct diff *dif
 		if (kind == RECORD_ORDER)
 			bridges_add_diff(&result->bridges, diff);
 		reversals_add_diff(&summary->reversals, diff);
-		if (missing_is_excluded(diff))
-			missing_report_excluded(diff);
 		if ((!diff->record->first || diff->record->is_incomplete) && !diff->events)
 			continue;
 		if (diff->record->invalid) {
@@ -171,8 +172,10 @@ static struct rc check_all(struct summary *summary)
 	                                             .on_batch = check_batch,
 	                                             .self = summary }));
 	summary->result->bridges.example = summary->dry_run.example;
-	return preview_pay_with_awards(summary->dry_run.preview, comparison->context->memory,
-	                               &summary->result->pay);
+	return payout_preview_run(
+		summary->dry_run.preview,
+		query_on(comparison->context->session->reader, comparison->context->memory),
+		&summary->result->pay);
 }
 
 struct rc check_diffs(struct comparison *comparison, struct import_result *result)

@@ -238,8 +238,8 @@ static struct rc apply_entries(struct dry_run *run)
 	return preview_run(run->preview);
 }
 
-static struct rc run_events(struct dry_run *run, const struct worker *worker,
-                            const struct diff *diffs, unsigned count)
+static struct rc run_events(struct dry_run *run, struct preview *preview,
+                            const struct worker *worker, const struct diff *diffs, unsigned count)
 {
 	struct arena *arena = run->baseline->context->batch;
 
@@ -250,10 +250,9 @@ static struct rc run_events(struct dry_run *run, const struct worker *worker,
 		     e = e->next) {
 			ARENA_ROOM(arena, run->events, run->event_count, run->event_capacity);
 			run->events[run->event_count] = *e;
-			preview_add_event(run->preview, worker, e->key, e->value,
-			                  run->event_count++);
+			preview_add_event(preview, worker, e->key, e->value, run->event_count++);
 		}
-	return preview_run(run->preview);
+	return preview_run(preview);
 }
 
 static bool ran_invalid_record(const struct dry_run *run)
@@ -264,16 +263,40 @@ static bool ran_invalid_record(const struct dry_run *run)
 	return false;
 }
 
+/* The payouts are calculated from pay and KPIs. All other state is freed after each batch. */
+static bool keeps_state(const struct dry_run *run, const struct worker *worker)
+{
+	return worker == &commissions_worker || (worker == &campaigns_worker && run->has_kpis);
+}
+
+/* Finds the rejections without changing the state that the preview keeps. */
+static struct rc try_in_branch(struct dry_run *run, const struct worker *worker,
+                               const struct diff *diffs, unsigned count)
+{
+	struct preview_options setup = *preview_options_of(run->preview);
+	struct preview *branch;
+	struct rc rc;
+
+	setup.base = (struct preview_base){ run->preview, true };
+	setup.aggregates = false;
+	branch = preview_new(&setup);
+	rc = run_events(run, branch, worker, diffs, count);
+	preview_free(branch);
+	return rc;
+}
+
 /* A summed entry combines many records, so one record's part cannot be removed from it. If a
  * rejection invalidates a record, the batch therefore runs again without that record. */
 static struct rc run_valid_events(struct dry_run *run, const struct worker *worker,
                                   const struct diff *diffs, unsigned count)
 {
-	run->holding = worker != &commissions_worker;
-	TRY(run_events(run, worker, diffs, count));
+	run->holding = !keeps_state(run, worker);
+	if (!run->holding)
+		TRY(try_in_branch(run, worker, diffs, count));
+	TRY(run_events(run, run->preview, worker, diffs, count));
 	while (run->holding && ran_invalid_record(run)) {
-		preview_forget(run->preview, worker);
-		TRY(run_events(run, worker, diffs, count));
+		preview_discard(run->preview, worker);
+		TRY(run_events(run, run->preview, worker, diffs, count));
 	}
 	run->holding = false;
 	return apply_entries(run);
@@ -292,6 +315,7 @@ struct rc dry_run_batch(struct dry_run *run, enum record_kind kind, const struct
 		.preview = run->preview,
 		.stored = run->stored,
 		.needs_sums = run->needs_sums,
+		.has_kpis = run->has_kpis || kind == RECORD_KPI,
 		.incomplete_orders = run->incomplete_orders,
 		.overpayment_notes = run->overpayment_notes,
 		.documents = ID_MAP(struct order_document, run->baseline->context->batch),
@@ -307,7 +331,7 @@ struct rc dry_run_batch(struct dry_run *run, enum record_kind kind, const struct
 		absent_facts_add_orders(&run->facts, run->preview);
 		preview_each_entity(run->preview, worker, check_overpayments, run);
 	}
-	if (worker != &commissions_worker)
+	if (!keeps_state(run, worker))
 		preview_forget(run->preview, worker);
 	return OK;
 }

@@ -16,7 +16,7 @@ struct dry_run {
 	struct absent_facts facts;
 	struct preview *preview;
 	struct preview_state stored;
-	bool needs_sums;
+	bool needs_sums, has_kpis;
 	unsigned incomplete_orders; /* These orders lack a cost or fact that their plan needs. */
 	struct id_map overpayment_notes;
 	struct worked_order example;

@@ -99,24 +99,24 @@ static struct rc decide_months(struct preview *before, struct preview *after,
 	return OK;
 }
 
-struct rc preview_pay_with_awards(struct preview *after, struct arena *arena,
+struct rc preview_pay_with_awards(struct preview *preview, struct arena *arena,
                                   struct pay_changes *out)
 {
-	const struct preview_options *options = preview_stop_observing(after);
+	const struct preview_options *options = preview_options_of(preview);
 	struct affected_months months = { .reference = { .store = options->store,
 		                                         .pin = options->pin },
 		                          .now_ms = options->now_ms,
 		                          .names = ID_MAP(struct str, arena) };
-	struct preview *before = NULL;
+	struct preview *before = preview_branch_new((struct preview_base){ preview, false });
+	struct preview *after = preview_branch_new((struct preview_base){ preview, true });
 	struct rc rc = OK;
 
 	if (options->aggregates)
-		preview_each_entity(after, &scoreboard_worker, note_month, &months);
-	if (months.names.count) {
-		before = preview_new(options);
+		preview_each_entity(preview, &scoreboard_worker, note_month, &months);
+	if (months.names.count)
 		rc = decide_months(before, after, &months);
-	}
 	*out = preview_compare_pay(before, after, arena);
 	preview_free(before);
+	preview_free(after);
 	return rc;
 }

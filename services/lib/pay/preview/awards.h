@@ -19,7 +19,7 @@ struct rc preview_decide_awards(struct preview *, const struct close_participant
 /* Adds tally-scoreboard to the options, if their store has a contest or pool. */
 void preview_include_awards(struct preview_options *);
 /* Works like preview_pay(), but both sides include the prizes and pools of the affected months that
- * are over and still open. The observer receives no further calls. */
+ * are over and still open. The preview itself is not changed. */
 struct rc preview_pay_with_awards(struct preview *, struct arena *, struct pay_changes *out);
 
 #endif

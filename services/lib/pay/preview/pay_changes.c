@@ -5,11 +5,40 @@
 #include "services/lib/table/currency.h"
 #include "services/lib/table/visible.h"
 
-/* The name comes last, because its width on a terminal is unknown. */
-static void put_row(const struct pay_change *row, struct str currency, struct buf *out)
+int pay_change_compare(const void *left, const void *right)
 {
+	const struct pay_change *a = left, *b = right;
+	int by_payee = str_cmp(a->payee_id, b->payee_id);
+
+	return by_payee ? by_payee : str_cmp(a->month, b->month);
+}
+
+unsigned pay_changes_rows(const struct pay_changes *changes)
+{
+	return changes->payouts.calculated ? changes->payouts.count : changes->count;
+}
+
+/* Earnings and debts need columns only if some payout does not simply follow the earnings. */
+static bool needs_details(const struct payout_changes *payouts)
+{
+	for (unsigned i = 0; i < payouts->count; i++) {
+		const struct payout_change *row = &payouts->items[i];
+
+		if (row->debt_minor ||
+		    row->earnings_minor != row->settled.after_minor - row->settled.before_minor)
+			return true;
+	}
+	return false;
+}
+
+/* The name comes last, because its width on a terminal is unknown. */
+static void put_row(const struct payout_change *change, bool details, struct str currency,
+                    struct buf *out)
+{
+	const struct pay_change *row = &change->settled;
 	const int64_t amounts_minor[] = { row->before_minor, row->after_minor,
-		                          row->after_minor - row->before_minor };
+		                          row->after_minor - row->before_minor,
+		                          change->earnings_minor, change->debt_minor };
 	struct arena scratch;
 	struct buf id;
 
@@ -17,7 +46,7 @@ static void put_row(const struct pay_change *row, struct str currency, struct bu
 	buf_init(&id, &scratch);
 	visible_put(&id, row->payee_id, VISIBLE_LINE);
 	buf_printf(out, "%-24.*s %-8.*s", STR_ARG(buf_str(&id)), STR_ARG(row->month));
-	for (size_t i = 0; i < ARRAY_LENGTH(amounts_minor); i++)
+	for (size_t i = 0; i < ARRAY_LENGTH(amounts_minor) - (details ? 0 : 2); i++)
 		buf_printf(out, " %16.*s",
 		           STR_ARG(amount_text(&scratch, amounts_minor[i], currency)));
 	if (row->name.len) {
@@ -30,38 +59,72 @@ static void put_row(const struct pay_change *row, struct str currency, struct bu
 
 void pay_changes_put_text(const struct pay_changes *changes, unsigned max_rows, struct buf *out)
 {
-	struct pay_change total = { .payee_id = STR("total"), .month = STR("") };
+	const struct payout_changes *payouts = &changes->payouts;
+	struct payout_change total = { .settled = { .payee_id = STR("total"), .month = STR("") } };
+	unsigned count = pay_changes_rows(changes);
+	bool details = needs_details(payouts);
 
-	if (changes->count)
-		buf_printf(out, "%-24s %-8s %16s %16s %16s\n", "person", "paid in", "before",
-		           "after", "difference");
-	for (unsigned i = 0; i < changes->count; i++) {
+	if (count)
+		buf_printf(out, "%-24s %-8s %16s %16s %16s%s\n", "person", "paid in", "before",
+		           "after", "difference",
+		           details ? "  earnings change      debt change" : "");
+	for (unsigned i = 0; i < count; i++) {
+		struct payout_change row =
+			payouts->calculated
+				? payouts->items[i]
+				: (struct payout_change){ .settled = changes->items[i] };
+
 		if (i < max_rows)
-			put_row(&changes->items[i], changes->currency, out);
-		total.before_minor += changes->items[i].before_minor;
-		total.after_minor += changes->items[i].after_minor;
+			put_row(&row, details, changes->currency, out);
+		total.settled.before_minor += row.settled.before_minor;
+		total.settled.after_minor += row.settled.after_minor;
+		total.earnings_minor += row.earnings_minor;
+		total.debt_minor += row.debt_minor;
 	}
-	if (changes->count > max_rows)
-		buf_printf(out, "and %u more: --json lists all\n", changes->count - max_rows);
-	if (changes->count > 1)
-		put_row(&total, changes->currency, out);
+	if (count > max_rows)
+		buf_printf(out, "and %u more: --json lists all\n", count - max_rows);
+	if (count > 1)
+		put_row(&total, details, changes->currency, out);
+	if (payouts->error.ptr)
+		buf_printf(out, "draws and debts could not be included: %.*s\n",
+		           STR_ARG(payouts->error));
+}
+
+static void put_members(const struct pay_change *row, struct str currency, struct json *j)
+{
+	json_put_str(j, "payee_id", row->payee_id);
+	if (row->name.ptr)
+		json_put_str(j, "name", row->name);
+	json_put_str(j, "month", row->month);
+	json_put_i64(j, "before", row->before_minor);
+	json_put_i64(j, "after", row->after_minor);
+	json_put_str(j, "currency", currency);
+}
+
+static void put_payouts(const struct payout_changes *payouts, struct str currency, struct json *j)
+{
+	json_put_open(j, "payouts", '[');
+	for (unsigned i = 0; i < payouts->count; i++) {
+		json_open(j, '{');
+		put_members(&payouts->items[i].settled, currency, j);
+		json_put_i64(j, "earnings_change", payouts->items[i].earnings_minor);
+		json_put_i64(j, "debt_change", payouts->items[i].debt_minor);
+		json_close(j, '}');
+	}
+	json_close(j, ']');
 }
 
 void pay_changes_put_json(const struct pay_changes *changes, struct json *j)
 {
 	json_put_open(j, "pay", '[');
 	for (unsigned i = 0; i < changes->count; i++) {
-		const struct pay_change *row = &changes->items[i];
-
 		json_open(j, '{');
-		json_put_str(j, "payee_id", row->payee_id);
-		if (row->name.ptr)
-			json_put_str(j, "name", row->name);
-		json_put_str(j, "month", row->month);
-		json_put_i64(j, "before", row->before_minor);
-		json_put_i64(j, "after", row->after_minor);
-		json_put_str(j, "currency", changes->currency);
+		put_members(&changes->items[i], changes->currency, j);
 		json_close(j, '}');
 	}
 	json_close(j, ']');
+	if (changes->payouts.calculated)
+		put_payouts(&changes->payouts, changes->currency, j);
+	if (changes->payouts.error.ptr)
+		json_put_str(j, "payouts_error", changes->payouts.error);
 }

@@ -15,18 +15,37 @@ struct pay_change {
 	int64_t before_minor, after_minor;
 };
 
-/* The list is sorted by payee and month, and omits pay that stays the same. */
+/* A change to the statement that a close would issue. */
+struct payout_change {
+	struct pay_change settled;
+	/* Both are differences. The earnings exclude corrections of guarantees. */
+	int64_t earnings_minor, debt_minor;
+};
+
+struct payout_changes {
+	struct payout_change *items;
+	unsigned count, capacity;
+	bool calculated;
+	struct str error; /* If present, the calculation failed for this reason. */
+};
+
+/* The items are earnings, before draws and debts. Both lists are sorted by payee and month, and
+ * omit pay that stays the same. */
 struct pay_changes {
 	struct pay_change *items;
 	unsigned count, capacity;
 	struct str currency;
+	struct payout_changes payouts;
 };
 
-/* Appends a table of at most `max_rows` changes and the total of all changes. An empty list appends
- * nothing. */
+/* Sorts either kind of change by payee and month. */
+int pay_change_compare(const void *, const void *);
+/* Returns the number of changes that the text form describes. */
+unsigned pay_changes_rows(const struct pay_changes *);
+/* Appends a table of at most `max_rows` changes and the total of all changes. The table shows the
+ * payouts if they were calculated, and otherwise the earnings. An empty table is omitted. */
 void pay_changes_put_text(const struct pay_changes *, unsigned max_rows, struct buf *out);
-/* Adds the array "pay" to an open object. Its elements have the members payee_id, name (optional),
- * month, before, after and currency. */
+/* Adds the array "pay" to an open object, and "payouts" or "payouts_error" if they apply. */
 void pay_changes_put_json(const struct pay_changes *, struct json *);
 
 #endif

@@ -6,6 +6,7 @@
 #include "common/base/must.h"
 #include "common/reference/pay_rules.h"
 #include "services/commissions/paying.h"
+#include "services/lib/pay/preview/loaded.h"
 #include "services/lib/query/query.h"
 
 #define BLOCK_BYTES 65536
@@ -33,17 +34,19 @@ struct stage {
 	unsigned tag_count, tag_capacity;
 };
 
-struct starting_pay {
+struct starting_value {
 	struct str id; /* "<payee_id>:<month>" */
-	int64_t payable_minor;
+	struct loaded loaded;
 };
 
 struct preview {
 	struct preview_options options;
 	struct stage stages[PREVIEW_WORKERS_MAX];
 	unsigned stage_count;
-	struct id_map starting_pay, kept;
+	struct id_map kept;
 	bool keeps_entities, keeps_postings;
+	struct preview *root; /* This is the base, or else the preview itself. */
+	struct id_map starting_pay, starting_totals; /* Only the root's maps are used. */
 	struct arena memory, scratch;
 	bool running;
 	struct rc status;
@@ -104,19 +107,6 @@ static struct rc read_reference(void *self, struct reference_store *store)
 	return OK;
 }
 
-static struct loaded loaded_from(const struct redis_answer *value, struct arena *arena)
-{
-	struct pair *pairs = arena_alloc(arena, value->count / 2 * sizeof(*pairs));
-	struct loaded loaded = { .exists = value->count || value->text.ptr,
-		                 .value = value->text,
-		                 .pairs = pairs };
-
-	for (unsigned i = 0; i + 1 < value->count; i += 2)
-		pairs[loaded.pair_count++] =
-			(struct pair){ value->items[i].text, value->items[i + 1].text };
-	return loaded;
-}
-
 struct rc preview_load_redis(struct query *q, struct cell *const *cells, unsigned count,
                              struct loaded *out)
 {
@@ -131,30 +121,59 @@ struct rc preview_load_redis(struct query *q, struct cell *const *cells, unsigne
 	}
 	TRY(query_run(q));
 	for (unsigned i = 0; i < count; i++)
-		out[i] = loaded_from(values[i], q->arena);
+		out[i] = loaded_from_reply(values[i], q->arena);
 	return OK;
 }
 
-static void remember_pay(struct preview *p, struct str id, const struct loaded *loaded)
+/* Real events go on changing the stored pay. A preview and its branches all use the value that
+ * was read first, so that those events do not appear as differences. */
+static void use_first_value(struct id_map *values, struct str id, struct loaded *loaded)
 {
-	struct starting_pay *pay = id_map_get(&p->starting_pay, arena_str(&p->memory, id));
+	struct starting_value *first = id_map_find(values, id);
 
-	for (unsigned i = 0; i < loaded->pair_count; i++)
-		if (str_eq_c(loaded->pairs[i].name, "payable"))
-			pay->payable_minor = integer_or(loaded->pairs[i].value, 0);
+	if (!first) {
+		first = id_map_get(values, arena_str(values->arena, id));
+		first->loaded = loaded_copy(loaded, values->arena);
+	}
+	*loaded = first->loaded;
+}
+
+static const struct cell *own_cell(const struct preview *p, const struct entity *entity,
+                                   struct str id)
+{
+	for (const struct stage *stage = p->stages; stage < p->stages + p->stage_count; stage++)
+		for (const struct entity *const *own = stage->worker->entities; *own; own++)
+			if (*own == entity)
+				return replay_loaded_cell(stage->replay, entity, id);
+	return NULL;
+}
+
+static const struct cell *inherited_cell(const struct preview *p, const struct entity *entity,
+                                         struct str id)
+{
+	return p->options.base.with_changes ? own_cell(p->root, entity, id) : NULL;
 }
 
 static struct rc load(void *self, struct cell *const *cells, unsigned count, struct arena *arena,
                       struct loaded *out)
 {
 	const struct stage *stage = self;
-	const struct preview_state *state = &stage->preview->options.state;
+	struct preview *root = stage->preview->root;
+	const struct preview_state *state = &root->options.state;
 
 	if (state->load)
 		TRY(state->load(state->self, stage->worker, cells, count, arena, out));
-	for (unsigned i = 0; i < count; i++)
-		if (cells[i]->entity == &pay_entity)
-			remember_pay(stage->preview, cells[i]->id, &out[i]);
+	for (unsigned i = 0; i < count; i++) {
+		const struct entity *entity = cells[i]->entity;
+		const struct cell *inherited = inherited_cell(stage->preview, entity, cells[i]->id);
+
+		if (inherited)
+			out[i] = loaded_from_cell(inherited, arena);
+		else if (entity == &pay_entity)
+			use_first_value(&root->starting_pay, cells[i]->id, &out[i]);
+		else if (entity == &totals_entity)
+			use_first_value(&root->starting_totals, cells[i]->id, &out[i]);
+	}
 	return OK;
 }
 
@@ -464,6 +483,15 @@ static void add_stage(struct preview *p, struct preview_worker chosen)
 	replay_begin(stage->replay, 0, &start);
 }
 
+static void inherit_records(struct preview *p)
+{
+	const struct kept_value *values = p->root->kept.items;
+
+	p->options.records = p->root->options.records;
+	for (unsigned i = 0; p->options.base.with_changes && i < p->root->kept.count; i++)
+		*(struct kept_value *)id_map_get(&p->kept, values[i].id) = values[i];
+}
+
 struct preview *preview_new(const struct preview_options *options)
 {
 	struct preview *p = memory_new(sizeof(*p));
@@ -471,7 +499,9 @@ struct preview *preview_new(const struct preview_options *options)
 
 	*p = (struct preview){ .options = *options,
 		               .kept = ID_MAP(struct kept_value, &p->memory),
-		               .starting_pay = ID_MAP(struct starting_pay, &p->memory) };
+		               .root = options->base.preview ? options->base.preview : p,
+		               .starting_pay = ID_MAP(struct starting_value, &p->memory),
+		               .starting_totals = ID_MAP(struct starting_value, &p->memory) };
 	if (!options->pin)
 		p->options.pin = reference_store_newest_end(options->store);
 	ref.pin = p->options.pin;
@@ -481,6 +511,8 @@ struct preview *preview_new(const struct preview_options *options)
 		options->aggregates && reference_has_contest_on(&ref, STR("commission"), 0);
 	arena_init(&p->memory, BLOCK_BYTES);
 	arena_init(&p->scratch, BLOCK_BYTES);
+	if (options->base.preview)
+		inherit_records(p);
 	for (unsigned i = 0; i < PREVIEW_WORKERS_MAX && options->workers[i].worker; i++)
 		add_stage(p, options->workers[i]);
 	return p;
@@ -501,10 +533,13 @@ void preview_free(struct preview *p)
 	free(p);
 }
 
-const struct preview_options *preview_stop_observing(struct preview *p)
+struct preview *preview_branch_new(struct preview_base base)
 {
-	p->options.observer = (struct preview_observer){ 0 };
-	return &p->options;
+	struct preview_options options = base.preview->options;
+
+	options.base = base;
+	options.observer = (struct preview_observer){ 0 };
+	return preview_new(&options);
 }
 
 const struct preview_options *preview_options_of(const struct preview *p)
@@ -542,28 +577,50 @@ const struct id_map *preview_kept_values(const struct preview *p)
 void preview_forget(struct preview *p, const struct worker *worker)
 {
 	preview_keep_changes(p, p, worker);
+	preview_discard(p, worker);
+}
+
+void preview_discard(struct preview *p, const struct worker *worker)
+{
 	replay_forget(required_stage(p, worker)->replay, 0);
 }
 
 /* ---- results ----------------------------------------------------------------- */
 
+static const struct cell *find_cell(const struct preview *p, const struct entity *entity,
+                                    struct str id)
+{
+	const struct cell *cell = own_cell(p, entity, id);
+
+	return cell ? cell : inherited_cell(p, entity, id);
+}
+
 const void *preview_entity(struct preview *p, const struct entity *entity, struct str id)
 {
-	const struct cell *cell = NULL;
+	const struct cell *cell = find_cell(p, entity, id);
 
-	for (const struct stage *stage = p->stages; stage < p->stages + p->stage_count; stage++)
-		for (const struct entity *const *own = stage->worker->entities; *own; own++)
-			if (*own == entity)
-				cell = replay_entity(stage->replay, entity, id);
-	return cell ? cell->record : NULL;
+	return cell && cell_is_held(cell) ? cell->record : NULL;
 }
 
 const void *preview_aggregates(struct preview *p, const struct entity *entity, struct str id)
 {
-	const struct cell *cell =
-		replay_loaded_cell(required_stage(p, &scoreboard_worker)->replay, entity, id);
+	const struct cell *cell = find_cell(p, entity, id);
 
 	return cell ? cell->record : NULL;
+}
+
+struct inherited_visit {
+	const struct preview *branch;
+	replay_entity_fn *each;
+	void *self;
+};
+
+static void visit_inherited(void *self, int32_t partition, const struct cell *cell)
+{
+	const struct inherited_visit *visit = self;
+
+	if (!own_cell(visit->branch, cell->entity, cell->id))
+		visit->each(visit->self, partition, cell);
 }
 
 void preview_each_entity(struct preview *p, const struct worker *worker, replay_entity_fn *each,
@@ -573,21 +630,27 @@ void preview_each_entity(struct preview *p, const struct worker *worker, replay_
 
 	if (stage)
 		replay_entities(stage->replay, 0, each, self);
+	stage = p->options.base.with_changes ? stage_of(p->root, worker->topic) : NULL;
+	if (stage)
+		replay_entities(stage->replay, 0, visit_inherited,
+		                &(struct inherited_visit){ p, each, self });
 }
 
 /* Pay is unchanged if there is no preview, or if the preview never loaded it. */
-static int64_t resulting_pay(struct preview *p, const struct starting_pay *start)
+static int64_t resulting_pay(const struct preview *p, const struct starting_value *start)
 {
-	const struct pay *pay;
+	const struct cell *cell = p ? find_cell(p, &pay_entity, start->id) : NULL;
 
-	if (!p || !id_map_find(&p->starting_pay, start->id))
-		return start->payable_minor;
-	pay = preview_entity(p, &pay_entity, start->id);
-	return pay ? pay->payable_minor : 0;
+	if (cell)
+		return ((const struct pay *)cell->record)->payable_minor;
+	for (unsigned i = 0; i < start->loaded.pair_count; i++)
+		if (str_eq_c(start->loaded.pairs[i].name, "payable"))
+			return integer_or(start->loaded.pairs[i].value, 0);
+	return 0;
 }
 
 static void add_change(struct preview *before, struct preview *after,
-                       const struct starting_pay *start, struct arena *arena,
+                       const struct starting_value *start, struct arena *arena,
                        struct pay_changes *changes)
 {
 	struct reference ref = { .store = after->options.store, .pin = after->options.pin };
@@ -603,14 +666,6 @@ static void add_change(struct preview *before, struct preview *after,
 	changes->items[changes->count++] = change;
 }
 
-static int compare_changes(const void *left, const void *right)
-{
-	const struct pay_change *a = left, *b = right;
-	int by_payee = str_cmp(a->payee_id, b->payee_id);
-
-	return by_payee ? by_payee : str_cmp(a->month, b->month);
-}
-
 struct pay_changes preview_compare_pay(struct preview *before, struct preview *after,
                                        struct arena *arena)
 {
@@ -618,17 +673,17 @@ struct pay_changes preview_compare_pay(struct preview *before, struct preview *a
 	const struct company_defined *company = reference_company(&ref, INT64_MAX - 1);
 	struct pay_changes changes = { .currency = company ? arena_str(arena, company->currency)
 		                                           : STR("") };
-	const struct starting_pay *loaded = after->starting_pay.items;
+	const struct starting_value *loaded = after->root->starting_pay.items;
 
-	for (unsigned i = 0; i < after->starting_pay.count; i++)
+	for (unsigned i = 0; i < after->root->starting_pay.count; i++)
 		add_change(before, after, &loaded[i], arena, &changes);
-	for (unsigned i = 0; before && i < before->starting_pay.count; i++) {
-		loaded = before->starting_pay.items;
-		if (!id_map_find(&after->starting_pay, loaded[i].id))
+	for (unsigned i = 0; before && i < before->root->starting_pay.count; i++) {
+		loaded = before->root->starting_pay.items;
+		if (!id_map_find(&after->root->starting_pay, loaded[i].id))
 			add_change(before, after, &loaded[i], arena, &changes);
 	}
 	if (changes.count)
-		qsort(changes.items, changes.count, sizeof(*changes.items), compare_changes);
+		qsort(changes.items, changes.count, sizeof(*changes.items), pay_change_compare);
 	return changes;
 }
 

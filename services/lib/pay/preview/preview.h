@@ -52,6 +52,13 @@ struct stored_records {
 	bool interactive;            /* The answer must be fast, so a scan of Redis is cut short. */
 };
 
+/* Lets a preview continue from another one, which it borrows and does not affect. That preview
+ * must have been run, and must not have a base of its own. */
+struct preview_base {
+	struct preview *preview;
+	bool with_changes; /* If false, start from the state from which that preview started. */
+};
+
 struct preview_rejection {
 	const struct worker *worker;
 	int64_t tag;
@@ -89,6 +96,7 @@ struct preview_options {
 	bool aggregates; /* Also deliver changes of aggregates to tally-scoreboard. */
 	struct preview_state state;
 	struct stored_records records;
+	struct preview_base base; /* If set, this replaces `state` and `records`. */
 	struct preview_observer observer;
 };
 
@@ -103,8 +111,8 @@ struct rc preview_load_redis(struct query *, struct cell *const *, unsigned coun
 struct preview *preview_new(const struct preview_options *);
 /* Accepts NULL. */
 void preview_free(struct preview *);
-/* Removes the observer, and returns the options for another preview from the same state. */
-const struct preview_options *preview_stop_observing(struct preview *);
+/* Returns a preview with the same workers and reference data as its base, and no observer. */
+struct preview *preview_branch_new(struct preview_base);
 
 /* Adds a structured CloudEvent. */
 void preview_add_event(struct preview *, const struct worker *, struct str key, struct str value,
@@ -126,6 +134,8 @@ struct rc preview_run(struct preview *);
 /* Frees a worker's entities after preview_run(), which bounds the memory of a large preview. Their
  * changes are lost, so do not use it for tally-commissions. */
 void preview_forget(struct preview *, const struct worker *);
+/* Works like preview_forget(), but contests do not count the changes either. */
+void preview_discard(struct preview *, const struct worker *);
 /* Lets the preview's contests count the entities that another preview's worker has changed. */
 void preview_keep_changes(struct preview *, struct preview *from, const struct worker *);
 
@@ -139,7 +149,7 @@ const struct preview_options *preview_options_of(const struct preview *);
 
 /* Returns an entity's record, or NULL if it does not exist or no input has referred to it. */
 const void *preview_entity(struct preview *, const struct entity *, struct str id);
-/* Also returns aggregates that have become zero, and therefore no longer exist. */
+/* Works like preview_entity(), but also returns aggregates that the input has reduced to zero. */
 const void *preview_aggregates(struct preview *, const struct entity *, struct str id);
 /* Visits nothing if the preview does not run the worker. */
 void preview_each_entity(struct preview *, const struct worker *, replay_entity_fn *, void *self);
