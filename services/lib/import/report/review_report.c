@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/import/report/review_report.h"
 
+#define WRAP_BYTES 80 /* An item's number and sum can extend a line beyond this. */
+
 static void put_question(const struct import_proposal *proposal, const struct import_question *q,
                          struct json *j)
 {
@@ -95,16 +97,65 @@ void review_put_columns_json(const struct import_proposal *proposal, struct json
 	json_close(j, ']');
 }
 
-static void put_answer(const struct import_question *q, unsigned number, struct buf *out)
+/* Most answers leave the amounts as they are, so they are listed briefly after the decisions. */
+enum review_part { PART_DECISIONS, PART_IGNORED, PART_COUNTED };
+
+static enum review_part part_of(const struct import_question *q)
 {
-	buf_printf(out, "%4u  %s", number, q->text.ptr);
+	if (q->column == IMPORT_NO_COLUMN || !str_eq_c(q->selected, "yes"))
+		return PART_DECISIONS;
+	if (str_starts(q->id, STR("unused.")))
+		return PART_IGNORED;
+	return q->topic == TOPIC_VALUE ? PART_COUNTED : PART_DECISIONS;
+}
+
+static void put_sum(const struct import_question *q, struct buf *out)
+{
 	if (q->rows)
 		buf_printf(out, " (%u row%s%s%.*s)", q->rows, q->rows == 1 ? "" : "s",
 		           q->amount.len ? ", " : "", STR_ARG(q->amount));
+}
+
+static void put_answer(const struct import_question *q, unsigned number, struct buf *out)
+{
+	buf_printf(out, "%4u  %s", number, q->text.ptr);
+	put_sum(q, out);
 	for (unsigned i = 0; i < q->choice_count; i++)
 		if (str_eq(q->choices[i].key, q->selected))
 			buf_printf(out, "  %s", q->choices[i].label.ptr);
 	buf_put_char(out, '\n');
+}
+
+/* Fills lines with a part's items. The values of each column start on a new line. */
+static void put_briefly(const struct import_proposal *proposal, enum review_part part,
+                        const char *title, struct buf *out)
+{
+	const struct import_question *previous = NULL;
+	size_t line_start = 0;
+
+	for (unsigned i = 0; i < proposal->review_count; i++) {
+		const struct import_question *q = &proposal->review[i];
+		struct str heading, name;
+
+		if (part_of(q) != part)
+			continue;
+		heading = str_from_c(proposal->columns[q->column].heading);
+		name = part == PART_COUNTED ? q->value : heading;
+		if (!previous)
+			buf_printf(out, "\n%s", title);
+		if (part == PART_COUNTED && (!previous || previous->column != q->column)) {
+			line_start = buf_str(out).len;
+			buf_printf(out, "\n  %s:", heading.ptr);
+		} else if (!previous || buf_str(out).len - line_start + name.len > WRAP_BYTES) {
+			line_start = buf_str(out).len;
+			buf_put_lit(out, "\n  ");
+		}
+		buf_printf(out, "  [%u] %.*s", i + 1, STR_ARG(name));
+		put_sum(q, out);
+		previous = q;
+	}
+	if (previous)
+		buf_put_char(out, '\n');
 }
 
 void review_put_text(const struct import_proposal *proposal, struct buf *out)
@@ -126,5 +177,8 @@ void review_put_text(const struct import_proposal *proposal, struct buf *out)
 		           STR_ARG(proposal->relations));
 	buf_put_char(out, '\n');
 	for (unsigned i = 0; i < proposal->review_count; i++)
-		put_answer(&proposal->review[i], i + 1, out);
+		if (part_of(&proposal->review[i]) == PART_DECISIONS)
+			put_answer(&proposal->review[i], i + 1, out);
+	put_briefly(proposal, PART_IGNORED, "These columns are ignored:", out);
+	put_briefly(proposal, PART_COUNTED, "Rows with these values count:", out);
 }
