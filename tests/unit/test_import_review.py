@@ -17,6 +17,9 @@ from rig.stage import must
 MAPPINGS = Path(__file__).resolve().parents[2] / "deploy/examples/mappings"
 H, BO = "Order,Date,Seller", "2020-03-02,Bo"
 MAIN = "Order,Date,Seller,Amount"
+DEALS = table("Record ID,Deal Stage,Amount,Close Date,Deal owner,Create Date",
+              f"71,Closed Won,2400,{BO},2020-01-06", f"72,Contract Sent,900,{BO},2020-02-03",
+              f"73,Closed Lost,150,{BO},2020-02-04")
 UNREVIEWED = "have not been reviewed"
 
 
@@ -50,14 +53,14 @@ CASES = [
      "{Type}.Credit-Note=credit", 7),
     (sample("odoo"), "Number,Invoice/Bill Date,Salesperson,Untaxed Amount Signed",
      "column.currency=,{Status}.Cancelled=no,{Status}.Draft=no", 90),
-    (sample("zoho-credit-notes"), "Credit Note Number,Credit Note Date,Sales person,Total",
-     "document=credit_notes,unused.{Item Tax Amount}=tax,{Credit Note Status}.Void=no", -10),
-    (sample("woocommerce"), "Order Number,Order Date,Sales Rep,Order Total Amount",
-     "repeated=order,unused.{Order Total Tax Amount}=tax,unused.{Order Shipping Amount}=shipping,"
-     "{Order Status}.Failed=no", 34),
+    (sample("zoho-credit-notes"), "Credit Note Number,Credit Note Date,Sales person,SubTotal",
+     "document=credit_notes,{Credit Note Status}.Void=no", -10),
+    (f"{H},Order Total,Tax,Shipping,Status\n11,{BO},340,30,10,Completed\n"
+     f"11,{BO},340,30,10,Completed\n13,{BO},275,25,0,Failed", f"{H},Order Total",
+     "repeated=order,unused.{Tax}=tax,unused.{Shipping}=shipping,{Status}.Failed=no", 30),
     (sample("stripe"), "id,Created date (UTC),seller (metadata),Converted Amount",
      "{Status}.Failed=no", 20),
-    (sample("hubspot"), "Record ID,Close Date,Deal owner,Amount",
+    (DEALS, "Record ID,Close Date,Deal owner,Amount",
      "deals=yes,closed_at={Close Date}", 240),
 ]
 
@@ -157,16 +160,46 @@ def each_vendor_sample_has_its_totals(im):
         row = totals[path.stem]
         for payee, total in (("Bo", int(row["sales"])), ("Ana", int(row["collected"]))):
             result = im.pays(None, {payee: total / 10} if total else {},
-                             *(("--answer", row["answers"]) if row["answers"] else ()),
                              data=sample(path.stem).replace("Bo", payee))
             must(path.read_text().splitlines()[0] in result["proposed_mapping"] and
                  UNREVIEWED not in result["stderr"], f"{path.stem}: {result}")
 
 
+def without(data, *headings):
+    rows = list(csv.reader(data.splitlines()))
+    kept = [i for i, heading in enumerate(rows[0]) if heading not in headings]
+    return table(*(",".join(row[i] for i in kept) for row in rows))
+
+
 def a_customized_export_gets_the_general_proposal(im):
-    data = sample("hubspot").replace("Contract Sent", "Signed")
+    data = sample("salesforce").replace("Prospecting", "Signed")
+    must("identified_by" not in im.run(None, data=data, status=None)["proposed_mapping"], data)
+    data = without(sample("zoho"), "Item Tax Amount").replace("Shipping Charge", "Discount Amount")
+    im.rejects(None, "Which column has the amount?", data=data)
+    data = DEALS.replace("Contract Sent", "Signed")
     im.rejects(None, 'stage "Signed" won', data=data)
     im.pays(None, {"Bo": 330}, "--answer", "won.2=yes", data=data)
+
+
+def a_format_survives_added_and_removed_columns(im):
+    items = sample("zoho-items")
+    im.pays(None, {"Bo": 66}, data=without(items, "Item Total", "Balance", "Last Payment Date"))
+    im.pays(None, {"Ana": 46}, data=without(items, "Balance").replace("Bo", "Ana"))
+    header, *rows = without(sample("zoho"), "Invoice ID").splitlines()
+    im.pays(None, {"Bo": 68}, data=table(f"{header},Discount Amount", *(f"{r},0" for r in rows)))
+
+
+def a_rate_of_one_needs_no_question(im):
+    data = table(f"{MAIN},Exchange Rate", f"1,{BO},100,1.00")
+    im.pays(None, {"Bo": 10}, data=data)
+    im.rejects(None, "Exchange Rate", data=data.replace("1.00", "0.90"))
+
+
+def the_review_can_leave_out_orders_without_an_amount(im):
+    data = table(MAIN, f"1,{BO},100", f"2,{BO},")
+    result = im.rejects(None, "neither an amount nor lines", data=data)
+    must(any(one["id"] == "empty_amount" for one in result["review"]), f"{result}")
+    im.pays(None, {"Bo": 10}, "--answer", "empty_amount=yes", data=data)
 
 
 if __name__ == "__main__":
@@ -180,4 +213,7 @@ if __name__ == "__main__":
         answers_describe_other_documents,
         each_vendor_sample_has_its_totals,
         a_customized_export_gets_the_general_proposal,
+        a_format_survives_added_and_removed_columns,
+        a_rate_of_one_needs_no_question,
+        the_review_can_leave_out_orders_without_an_amount,
     )))

@@ -622,8 +622,9 @@ static const char *suggest_use(const struct draft *d, const struct pricing *c, u
 {
 	const struct column *column = &d->profile.columns[index];
 	struct str heading = column->heading;
+	bool is_always_one = column->value_count == 1 && column->largest_micros == MICROS;
 
-	if (d->explained[index])
+	if (d->explained[index] || (is_always_one && is_about(d, index, "about_other_pay")))
 		return "yes";
 	if (is_named(d, index, "ledger_side") || is_about(d, index, "about_refund") ||
 	    is_about(d, index, "about_other_pay") ||

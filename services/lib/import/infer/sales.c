@@ -629,6 +629,26 @@ static void put_lines(struct sales *s)
 		                     c->discount_form == DISCOUNT_PERCENT ? "%" : ""));
 }
 
+/* Some systems export a total of zero as an empty cell, but the total could also be missing. */
+static void review_empty_totals(struct sales *s)
+{
+	struct draft *d = s->draft;
+	const struct profile *p = &d->profile;
+	unsigned amount = s->pricing.amount;
+	const char *condition;
+
+	if (!s->pricing.is_per_order || amount == NO_COLUMN || s->time == NO_COLUMN ||
+	    (p->columns[amount].filled >= p->columns[s->time].filled &&
+	     !draft_answer(d, "empty_amount").ptr))
+		return;
+	condition = DRAFT_TEXT(d, "%s is not empty", draft_use(d, amount));
+	draft_question(d, "empty_amount", amount, "Can the orders without an amount be left out?");
+	draft_choice(d, "no", "No", NULL, "");
+	draft_choice(d, "yes", "Yes", "orders", DRAFT_TEXT(d, "where = %s", condition));
+	if (str_eq_c(draft_review(d, "no", ANSWER_EVIDENT), "yes"))
+		draft_put(d, "where", condition);
+}
+
 static void put_orders(struct sales *s)
 {
 	struct draft *d = s->draft;
@@ -636,6 +656,7 @@ static void put_orders(struct sales *s)
 	find_credit_prefixes(s);
 	if (!draft_has(d, "credited_order_id"))
 		check_reversals(s);
+	review_empty_totals(s);
 	put_exclusions(s, MEANING_BIT(STATUS_CREDIT));
 	put_header_fields(s);
 	draft_put_optional(d, "signed_at");

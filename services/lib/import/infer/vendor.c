@@ -7,12 +7,15 @@
 #include "services/lib/import/mapping/builtin.h"
 #include "services/lib/import/mapping/mapping.h"
 
-static bool is_identified(const struct draft *d, const struct mapping *format)
+/* Returns the number of headings that identify the format, or 0 if the file lacks any of them. */
+static unsigned identifying_headings(const struct draft *d, const struct mapping *format)
 {
-	for (struct str rest = format->identified_by; rest.len;)
+	unsigned count = 0;
+
+	for (struct str rest = format->identified_by; rest.len; count++)
 		if (draft_column_named(d, list_next(&rest, '|')) == NO_COLUMN)
-			return false;
-	return format->identified_by.len > 0;
+			return 0;
+	return count;
 }
 
 static bool has_columns(const struct draft *d, const struct template_part *part)
@@ -179,22 +182,37 @@ static void put_format(struct draft *d, const struct mapping *format, struct str
 		put_line(d, format, str_split(&text, '\n'), seller);
 }
 
+static void parse_format(const struct draft *d, const struct embedded_text *text,
+                         struct mapping *out)
+{
+	struct rc parsed = mapping_parse(text->name, str_from_c(text->text), d->profile.arena, out);
+
+	must(rc_ok(parsed));
+}
+
+/* A vendor can have formats for fuller and sparser exports. The most specific one applies. */
 bool vendor_propose(struct draft *d)
 {
 	struct mapping *format = arena_alloc(d->profile.arena, sizeof(*format));
+	const struct embedded_text *best = NULL;
+	unsigned most = 0;
 
 	for (const struct embedded_text *one = builtin_mappings; one->name; one++) {
-		struct rc parsed =
-			mapping_parse(one->name, str_from_c(one->text), d->profile.arena, format);
+		unsigned count;
 
-		must(rc_ok(parsed));
-		if (!is_identified(d, format))
-			continue;
-		if (!is_chosen(d, one->name, format))
-			return false;
-		draft_trait(d, one->name, true);
-		put_format(d, format, str_from_c(one->text));
-		return true;
+		parse_format(d, one, format);
+		count = identifying_headings(d, format);
+		if (count > most) {
+			most = count;
+			best = one;
+		}
 	}
-	return false;
+	if (!best)
+		return false;
+	parse_format(d, best, format);
+	if (!is_chosen(d, best->name, format))
+		return false;
+	draft_trait(d, best->name, true);
+	put_format(d, format, str_from_c(best->text));
+	return true;
 }
