@@ -40,6 +40,17 @@ static struct rc offset_of(struct str id, struct str value, int64_t *out)
 	               STR_ARG(orders_entity()->archive_prefix), STR_ARG(id));
 }
 
+static int by_place(const void *left, const void *right)
+{
+	const struct archived *a = left, *b = right;
+
+	if (a->partition != b->partition)
+		return a->partition < b->partition ? -1 : 1;
+	if (a->offset != b->offset)
+		return a->offset < b->offset ? -1 : 1;
+	return str_cmp(a->id, b->id);
+}
+
 /* ---- by their ids ------------------------------------------------------------------------ */
 
 static struct redis_ask ask_of(struct str prefix, struct str id, struct arena *arena)
@@ -56,6 +67,11 @@ struct rc orders_read(struct session *session, const struct fleet *fleet, const 
 	const struct entity *entity = orders_entity();
 	struct redis_ask *asks = arena_alloc(arena, 2 * (size_t)count * sizeof(*asks));
 	struct redis_value *values = arena_alloc(arena, 2 * (size_t)count * sizeof(*values));
+	struct archive_read {
+		struct archived at;
+		struct str *document;
+	} *reads = arena_alloc(arena, count * sizeof(*reads));
+	unsigned read_count = 0;
 
 	for (unsigned i = 0; i < count; i++) {
 		asks[i] = ask_of(entity->prefix, ids[i], arena);
@@ -72,8 +88,13 @@ struct rc orders_read(struct session *session, const struct fleet *fleet, const 
 		if (values[count + i].count != 1)
 			continue;
 		TRY(offset_of(ids[i], values[count + i].items[0], &at.offset));
-		TRY(archive_reader_document(orders_archive(session), &at, arena, &out[i]));
+		reads[read_count++] = (struct archive_read){ at, &out[i] };
 	}
+	if (read_count) /* In offset order, each archive record is fetched only once. */
+		qsort(reads, read_count, sizeof(*reads), by_place);
+	for (unsigned i = 0; i < read_count; i++)
+		TRY(archive_reader_document(orders_archive(session), &reads[i].at, arena,
+		                            reads[i].document));
 	return OK;
 }
 
@@ -177,17 +198,6 @@ static struct rc take_archived(void *self, int32_t partition, struct str id, str
 	l->list->items[l->list->count++] =
 		(struct archived){ arena_str(l->memory, id), partition, offset };
 	return OK;
-}
-
-static int by_place(const void *left, const void *right)
-{
-	const struct archived *a = left, *b = right;
-
-	if (a->partition != b->partition)
-		return a->partition < b->partition ? -1 : 1;
-	if (a->offset != b->offset)
-		return a->offset < b->offset ? -1 : 1;
-	return str_cmp(a->id, b->id);
 }
 
 static void sort_once(struct archived_list *list)

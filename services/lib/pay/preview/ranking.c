@@ -179,10 +179,11 @@ static struct rc check_records(const struct recount_search *s)
 	struct query q = query_on(stored->reader, s->arena);
 	const struct worker *owner = s->ranked == RANKED_VISITS ? &leads_worker : &orders_worker;
 
-	if (!q.reader || stored->interactive || recount_is_complete(s))
+	if (!q.reader || stored->interactive || !s->entrants.count)
 		return OK;
-	return shards_check(&q, s->ranked == MONEY_COMMISSION ? &commissions_worker : owner,
-	                    ALL_SHARDS);
+	if (s->ranked == MONEY_COMMISSION)
+		return shards_check(&q, &commissions_worker, ALL_SHARDS);
+	return recount_is_complete(s) ? OK : shards_check(&q, owner, ALL_SHARDS);
 }
 
 /* Until an upgrade has indexed the orders, none are found, and the aggregates decide. */
