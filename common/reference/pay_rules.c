@@ -55,7 +55,7 @@ static bool add_parents(const struct reference *ref, enum kind kind, struct str 
 
 			agree &= !previous || str_eq(*previous, *parent);
 			previous = parent;
-			if (!parent->ptr || str_list_has(ids, *parent))
+			if (!parent->len || str_list_has(ids, *parent))
 				continue;
 			ARENA_ROOM(arena, ids->items, ids->count, ids->room);
 			ids->items[ids->count++] = *parent;

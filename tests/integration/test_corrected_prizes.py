@@ -4,7 +4,7 @@
 
 Every contest has ties, and the expected ranks follow from the true sales and visits alone. The
 workers also receive wrong sellers, wrong amounts and many records that never happened, in random
-order. The contests are published at a random point in March's events, and before those of April.
+order. The contests and a leaderboard start at a random point in March's events, and before April's.
 """
 import json
 import os
@@ -136,6 +136,7 @@ def check_ranks(dashboard, month, truth):
 
 def check_import_preview(stage, place):
     """Two early sales take third place in five contests, three of them by winning a tie."""
+    tallyctl(place, "publish", str(ctl.write(stage, "no-boards.json", ctl.PEOPLE[:1])))
     path = stage.folder / "sales.csv"
     path.write_text("Order No,Order Date,Sales Rep,Amount,Paid On\n" +
                     "".join(f"z{day},2026-03-0{day},z,900.00,2026-03-0{day}\n" for day in (2, 3)))
@@ -171,7 +172,7 @@ def test():
         tallyctl(place, "publish", str(ctl.write(stage, "rivals.json", REFERENCE)))
         with Fleet(place, stage.logs, workers=(*PAYROLL, "leads")):
             send(stage, place, march[:published])
-            rules = ctl.write(stage, "contests.json", CONTESTS + (boards if seed % 2 else []))
+            rules = ctl.write(stage, "contests.json", CONTESTS + boards)
             tallyctl(place, "publish", str(rules))
             send(stage, place, march[published:] + april)
             dashboard = Dashboard(place, stage.logs, **{"dashboard.kafka": "yes"})

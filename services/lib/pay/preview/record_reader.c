@@ -17,8 +17,11 @@ const void *records_query(const struct record_reader *r, struct query *q,
 {
 	struct str id = str_from(key_name(key, q->arena), entity->prefix.len);
 	const void *changed = r->changes ? preview_aggregates(r->changes, entity, id) : NULL;
+	/* Only the type that a seat refers to is marked as a hash of integers. */
+	const struct record_type *type =
+		entity->type == &seat_type ? &seat_figures_type : entity->type;
 
-	return changed ? changed : query_record(q, entity->type, key);
+	return changed ? changed : query_record(q, type, key);
 }
 
 /* ---- documents --------------------------------------------------------------- */
