@@ -143,6 +143,9 @@ def messages_with_one_cause_are_grouped(im):
     data = table(ORDERS, f"a,{BO},much", *(f"{n},day {'x' * n},Bo,1" for n in range(150)))
     result = im.rejects(section("orders", ORDERS), "much", "147 more with the same", data=data)
     must(result["stderr"].count("expected a date") == 3, result["stderr"])
+    data = table("order_id,time,amount,credited_order_id",
+                 *(f"note-{name},2020-03-02,5,{name}" for name in "abcdefg"))
+    im.rejects(section("credit_notes", data.split()[0]), "4 more with the same", data=data)
 
 
 def a_later_export_adds_a_won_stage(im):

@@ -1,34 +1,55 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/table/finding_groups.h"
 
+#include <stdio.h>
+
 #include "common/base/hash.h"
+#include "common/base/message_journal.h"
 #include "services/lib/table/visible.h"
 
 #define EXAMPLES 3
 #define MIN_GROUP 6
 
-static bool has_digit(struct str word)
+static _Thread_local struct message_journal journal;
+static _Thread_local bool is_recording;
+
+void finding_groups_open(void)
 {
-	for (size_t i = 0; i < word.len; i++)
-		if (word.ptr[i] >= '0' && word.ptr[i] <= '9')
-			return true;
-	return false;
+	message_journal_open(&journal);
+	is_recording = true;
+}
+
+void finding_groups_close(void)
+{
+	message_journal_close(&journal);
+	is_recording = false;
+}
+
+/* A constant message has no entry, and is its own format. It is passed on as in "%s: %s". */
+static bool is_message(const struct message_entry *entry, unsigned parameter)
+{
+	char ending[sizeof(": {4294967295}")];
+
+	snprintf(ending, sizeof(ending), ": {%u}", parameter);
+	return message_journal_find(&journal, entry->parameters[parameter]) ||
+	       str_ends(entry->template, str_from_c(ending));
 }
 
 uint64_t finding_cause(struct str line)
 {
-	uint64_t cause = 0;
+	const struct message_entry *entry =
+		is_recording ? message_journal_find(&journal, line) : NULL;
+	uint64_t cause;
 
-	while (line.len) {
-		struct str word = str_split(&line, ' ');
-
-		if (!has_digit(word))
-			cause = hash64_with(cause, word);
-		if (str_eq_c(word, "value") && str_starts(line, STR("\""))) {
-			line = str_from(line, 1);
-			str_split(&line, '"');
-		}
-	}
+	if (!entry)
+		return hash64(line);
+	if (entry->form == MESSAGE_LOCATED)
+		return finding_cause(entry->parameters[1]);
+	cause = hash64(entry->template);
+	for (unsigned i = 0; i < entry->parameter_count; i++)
+		if (is_message(entry, i))
+			cause = hash64_with(cause ^ finding_cause(entry->parameters[i]),
+			                    entry->template);
 	return cause;
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Prints many findings with the same cause as a few examples and a count. Two lines have the same
- * cause if they differ only in quoted values and in words with digits, such as IDs and row numbers.
- * Nothing can fail. */
+ * cause if they were made from the same formats, apart from their locations. Nothing can fail. */
 #ifndef TALLY_TABLE_FINDING_GROUPS_H
 #define TALLY_TABLE_FINDING_GROUPS_H
 
@@ -14,6 +13,11 @@ struct omitted_findings {
 	uint64_t causes[FINDING_MAX_CAUSES];
 	unsigned counts[FINDING_MAX_CAUSES];
 };
+
+/* Between these calls, this thread's message journal records the formats. A line whose format was
+ * not recorded is not grouped. */
+void finding_groups_open(void);
+void finding_groups_close(void);
 
 uint64_t finding_cause(struct str line);
 void omitted_findings_add(struct omitted_findings *, uint64_t cause, unsigned count);
