@@ -24,6 +24,7 @@ def must_report(site, status, **expected):
     must(done.returncode == status, f"{done}")
     for check, text in expected.items():
         must(text in found[check] and "restore" not in found[check].lower(), f"{check}: {found}")
+    return found
 
 
 def open_transaction(site):
@@ -33,8 +34,8 @@ def open_transaction(site):
     producer.begin_transaction()
     producer.produce(site.place.topic("orders"), b"{}", partition=1)
     must(producer.flush(60) == 0, "the record was not delivered")
-    must_report(site, REFUSED, shards="partition 1: a producer's transaction",
-                outputs="commit or abort")
+    found = must_report(site, REFUSED, shards="partition 1: a producer's transaction")
+    must(str(found).count("commit or abort") == 1, f"{found}")
     producer.abort_transaction(60)
 
 

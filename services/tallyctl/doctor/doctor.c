@@ -50,7 +50,8 @@ struct doctor {
 	unsigned available; /* NEED_... flags */
 };
 
-enum { NEED_BROKERS = 1, NEED_REDIS = 2, NEED_WORKERS = 4 };
+/* NEED_READABLE means that no open transaction is known to block a topic. */
+enum { NEED_BROKERS = 1, NEED_REDIS = 2, NEED_WORKERS = 4, NEED_READABLE = 8 };
 
 /* ---- Kafka ----------------------------------------------------------------------- */
 
@@ -78,7 +79,7 @@ static struct rc check_topics(struct doctor *d, struct findings *f, struct buf *
 	TRY(topics_look(d->invocation, f));
 	rc = session_fleets(d->session, NULL, d->fleets, &d->fleet_count);
 	if (rc_ok(rc))
-		d->available |= NEED_WORKERS;
+		d->available |= NEED_WORKERS | NEED_READABLE;
 	if (f->error_count) /* The findings already name the missing topics. */
 		return OK;
 	TRY(rc);
@@ -316,10 +317,13 @@ static struct rc check_processes(struct doctor *d, struct findings *f, struct bu
 
 static struct rc check_shards(struct doctor *d, struct findings *f, struct buf *note)
 {
+	bool is_blocked = false;
 	int64_t lag = 0;
 
 	TRY(doctor_check_shards(d->session, d->fleets, d->fleet_count, d->stall_s * MS_PER_SECOND,
-	                        f, &d->progress));
+	                        f, &d->progress, &is_blocked));
+	if (is_blocked)
+		d->available &= ~(unsigned)NEED_READABLE;
 	for (unsigned i = 0; i < d->progress.count; i++)
 		lag += d->progress.rows[i].unused ? 0 : progress_row_lag(&d->progress.rows[i]);
 	buf_printf(note, "%u shards, total lag %" PRId64, d->progress.count, lag);
@@ -483,7 +487,7 @@ static const struct check {
 	{ "stock", NEED_WORKERS | NEED_REDIS, .run = check_stock },
 	{ "plans", NEED_WORKERS, .run = check_plans },
 	{ "flushing", NEED_WORKERS, .run_alone = doctor_check_flushing },
-	{ "outputs", NEED_WORKERS, .run_alone = doctor_check_outputs },
+	{ "outputs", NEED_READABLE, .run_alone = doctor_check_outputs },
 	{ "backup", NEED_WORKERS, .run_alone = doctor_check_backup },
 	{ "notifier", NEED_WORKERS, .run_alone = doctor_check_notifier },
 	{ "close", NEED_WORKERS, .run = check_close },

@@ -63,7 +63,7 @@ static struct rc await_progress(struct session *session, const struct progress *
 
 /* `row` was sampled before the wait, so a transaction below its end has been open ever since. */
 static struct rc report_stall(struct session *session, const struct progress_row *row,
-                              int64_t stall_ms, struct findings *f)
+                              int64_t stall_ms, struct findings *f, bool *is_blocked)
 {
 	struct arena *arena = session->memory;
 	struct log_span *stable =
@@ -72,6 +72,7 @@ static struct rc report_stall(struct session *session, const struct progress_row
 
 	TRY(kafka_cluster_stable_spans(session->cluster, row->fleet->topic, row->fleet->partitions,
 	                               stable));
+	*is_blocked |= stable[row->partition].end < row->log_end;
 	if (stable[row->partition].end < row->log_end)
 		problem = arena_printf(arena,
 		                       "a producer's transaction at offset %" PRId64
@@ -90,7 +91,7 @@ static struct rc report_stall(struct session *session, const struct progress_row
 
 struct rc doctor_check_shards(struct session *session, const struct fleet *fleets,
                               unsigned fleet_count, int64_t stall_ms, struct findings *f,
-                              struct progress *out)
+                              struct progress *out, bool *is_blocked)
 {
 	struct arena *arena = session->memory;
 	struct top_look sample = { 0 };
@@ -110,6 +111,6 @@ struct rc doctor_check_shards(struct session *session, const struct fleet *fleet
 	TRY(await_progress(session, out, stall_ms, pending));
 	for (unsigned i = 0; i < out->count; i++)
 		if (pending[i])
-			TRY(report_stall(session, &out->rows[i], stall_ms, f));
+			TRY(report_stall(session, &out->rows[i], stall_ms, f, is_blocked));
 	return OK;
 }

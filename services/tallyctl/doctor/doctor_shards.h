@@ -12,8 +12,9 @@
 #include "services/lib/table/findings.h"
 
 /* Returns as soon as every shard with pending records has advanced, or after `stall_ms`. `out`
- * receives the first sample. */
+ * receives the first sample, and `is_blocked` is set if an open transaction is reported. */
 struct rc doctor_check_shards(struct session *, const struct fleet *, unsigned fleet_count,
-                              int64_t stall_ms, struct findings *, struct progress *out);
+                              int64_t stall_ms, struct findings *, struct progress *out,
+                              bool *is_blocked);
 
 #endif
