@@ -143,9 +143,10 @@ def set_up(user):
     user.follow("employee/007", "employee/007/quota")
     user.enter(year="2026", jan="1500.50")
     user.press("copy")
-    user.publish("quota", dec="0")
+    user.publish("quota", nov="40,000", dec="0")
     until(lambda: user.api.json("people/007")["quotas"] ==
-          [{"measure": "net", "year": 2026, "months": ["1500.50"] * 11 + ["0.00"]}], "the quota")
+          [{"measure": "net", "year": 2026, "months": ["1500.50"] * 10 + ["40000.00", "0.00"]}],
+          "the quota")
 
 
 def upload_and_undo(user):

@@ -12,6 +12,10 @@ import { aside, teach, word } from "./words.js";
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const KINDS = ["payee", "team", "partner"];
 
+// In a file, 40,000 is ambiguous, but both of the dashboard's languages group thousands with commas.
+const ungrouped = (text) =>
+	(/^[1-9]\d{0,2}(,\d{3})+(\.\d+)?$/.test(text.trim()) ? text.replaceAll(",", "") : text);
+
 const measureName = (measure) => labelOf(`quota.${measure}`) ?? labelOf(`target_pay.${measure}`) ?? word(measure);
 
 /**
@@ -26,14 +30,26 @@ export async function quotaForm({ kind = "payee", id, quotas }, today) {
 	const selection = node("div", { class: "fields" },
 		field("quotaFormMeasure", select("measure", [...measures].map((measure) => [measure, measureName(measure)]))),
 		input("quotaFormYear", "year", { type: "number", required: "", value: today.slice(0, 4) }));
-	const [form, output] = publishForm([selection, node("p", { class: "hint" }, word("quotaFormHint", f.unit())),
-		node("div", { class: "fields quota" }, MONTHS.map((name, index) =>
-			input(f.shortMonth(f.monthAway("2000-01", index)), name, { required: "", inputmode: "decimal" }))),
-		button(word("quotaFormCopy"), { name: "copy" }, () => setMonths(MONTHS.map(() => form.elements.jan.value)))],
-	(values) => [csvFile("quota", [{ target_id: `${kind}:${id}`, ...values }])],
-	({ measure, year, ...months }) => {
-		quotas.unshift({ measure, year: Number(year), months: Object.values(months) });
-	});
+	const [form, output] = publishForm(
+		[
+			selection, node("p", { class : "hint" }, word("quotaFormHint", f.unit())),
+			node("div", { class : "fields quota" },
+		             MONTHS.map((name, index) => input(
+						f.shortMonth(f.monthAway("2000-01", index)), name,
+						{ required : "", inputmode : "decimal" }))),
+			button(word("quotaFormCopy"), { name : "copy" },
+		               () => setMonths(MONTHS.map(() => form.elements.jan.value)))
+		],
+		(values) => [csvFile("quota", [ {
+					     target_id : `${kind}:${id}`,
+					     ...values,
+					     ...Object.fromEntries(MONTHS.map(
+						     (name) => [name, ungrouped(values[name])]))
+				     } ])],
+		({ measure, year, ...months }) => {
+			quotas.unshift(
+				{ measure, year : Number(year), months : Object.values(months) });
+		});
 
 	/** @param {string[]} [values] */
 	function setMonths(values) {
