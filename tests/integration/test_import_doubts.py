@@ -118,6 +118,10 @@ def only_the_covered_period_can_lack_records(im):
     lacks([], morning, *lines[2:], flags=("--covers", "2020-11-03..2020-11-07"))
     lacks(["z2", "z3", "z4", "z5", "z6"], lines[0], lines[6])
     lacks(["z1"], f"renumbered-{lines[0]}")
+    other_branch = "north,2020-11-01 20:00 -0700,Cy,100"
+    lacks([], other_branch)
+    lacks(["z1"], other_branch, flags=("--missing", "warn"))
+    lacks(["z1"], other_branch.replace("Cy", "bo lee"))
     lacks([], *(f"note-{line}" for line in lines), kind="credit_notes", flags=VOID)
     lacks(["z3"], *lines[:2], *lines[3:])
     reports(im, mapping, ["z1", "z7"], ORDERS, *lines[1:6])

@@ -98,12 +98,20 @@ def earlier_order(source, order_id, **prices):
         "source": source, "time": "2020-03-02T00:00:00Z", "data": data}
 
 
-def store_with_header(im, source, order_id, **prices):
-    """Release 0.5.0 marked its events, but remembered neither mappings nor answers."""
+def store_with_header(im, source, order_id, options=None, **prices):
+    """Release 0.5.0 marked its events, but recorded its options only in the audit trail."""
     producer = Producer({"bootstrap.servers": im.place.brokers, "partitioner": "murmur2"})
+    if options:
+        record = ctl.event("operation.recorded", order_id, order_id) | {"data": {
+            "operation_id": order_id, "status": "started", "action": "import", "actor": "ops",
+            "authentication": "os", "subject": f"in/{order_id}.csv",
+            "command": f"tallyctl import {options} in/{order_id}.csv"}}
+        producer.produce(im.place.topic("tallyworks.audit"), value=json.dumps(record))
+        must(not producer.flush(60), "the audit record was not sent")
+    run = f"{time.time_ns() // 10**6} events {order_id}.csv"
     producer.produce(im.place.topic("orders"), key=order_id,
                      value=json.dumps(earlier_order(source, order_id, **prices)),
-                     headers={"tallyworks-import": f"{time.time_ns() // 10**6} events old.csv"})
+                     headers={"tallyworks-import": run})
     must(not producer.flush(60), "the order was not sent")
     im.run(section("orders", "order_id"), "--yes", data=f"order_id\n{order_id}")
 
@@ -174,15 +182,34 @@ def omitted_answers_do_not_change_the_orders_of_an_earlier_release(im):
     must(not result["events"] and "keep their stored" in result["stderr"], f"{result}")
     previews(im, None, {"Bo": 10},
              data=table(f"{H},Qty,Price,Total,STATETAX", f"state,{BO},2,50,120,20"))
-    for last, rows, is_in_doubt in (("Paid On", ("100,2020-03-03", "70,"), True),
-                                    ("Worth", ("100,100", "90,70"), True),
-                                    ("Worth", ("100,5", "90,6"), False)):
+    for last, rows, is_kept in (("Paid On", ("100,2020-03-03", "70,"), True),
+                                ("Paid On", (f"100,{time.strftime('%F', time.gmtime())}", "70,"),
+                                 False),
+                                ("Worth", ("100,100", "90,70"), True),
+                                ("Worth", ("100,5", "90,6"), False)):
         result = im.run(None, data=table(f"{H},Item,Amount,{last}", f"e1,{BO},desk,{rows[0]}",
                                          f"picked,{BO},desk,{rows[1]}"))
-        must(("other columns: 1" in result["stderr"]) == is_in_doubt, f"{result}")
+        must((not result["events"]) == is_kept, f"{result}")
     renumbered = table(f"{H},Item,Amount,Foo", f"x1,{BO},desk,100,e1", f"x2,{BO},desk,30,e2")
     for change in ({"Bo": 3}, {}):
         im.applies(None, change, data=renumbered)
+
+
+def the_audit_trail_supplies_omitted_answers(im):
+    store_with_header(im, "/import", "r0", "--yes", desk=50)
+    store_with_header(im, "/import", "r1", "--answer 'column.amount=Our Part,column.paid_at='",
+                      desk=70)
+    header = f"{H},Item,Amount,Our Part,Paid On"
+    data = table(header, f"r0,{BO},desk,50,5,", f"r1,{BO},desk,100,70,2020-03-03")
+    must(not im.run(None, data=data)["events"], "an unchanged order changes")
+    # Without an answer, the same differences are a correction and a first payment.
+    result = previews(im, None, {"Bo": 1}, data=table(header, f"r0,{BO},desk,60,50,2020-03-03"))
+    must(result["events"] == 2 and "earlier release" not in result["stderr"], f"{result}")
+    previews(im, None, {"Bo": 3}, "--answer", "column.amount=Amount", data=data)
+    previews(im, None, {"Bo": 9}, data=table(data, f"r2,{BO},desk,90,,"))
+    corrected = table(data.replace(",70,", ",80,"), f"r2,{BO},desk,90,20,2020-03-04")
+    must(im.applies(None, {"Bo": 3}, data=corrected)["events"] == 2, "payments were imported")
+    must(not im.run(None, data=corrected)["events"], "the answers were not remembered")
 
 
 def a_source_remembers_its_review_and_its_mapping(im):
@@ -225,6 +252,7 @@ def test():
         unchanged_rows_keep_the_orders_of_an_earlier_release,
         a_later_import_reuses_the_answers,
         omitted_answers_do_not_change_the_orders_of_an_earlier_release,
+        the_audit_trail_supplies_omitted_answers,
         a_source_remembers_its_review_and_its_mapping,
         a_gift_card_holder_is_a_sale_unless_it_was_stored_as_a_card,
     ))

@@ -58,18 +58,39 @@ static void add_other_answers(struct readings *readings, const struct draft *d, 
 				add_reading(readings, d, q->id, q->choices[k].key);
 }
 
+/* `fields` has a list of fields for each type of column. */
+static void add_picks(struct readings *readings, const struct draft *d, const char *const *fields)
+{
+	for (unsigned i = 0; i < d->profile.column_count; i++)
+		for (struct str rest = str_from_c(fields[d->profile.columns[i].type]);
+		     rest.len && !d->used[i];) {
+			struct str field = list_next(&rest, '|');
+			struct str id = arena_printf(d->arena, "column.%.*s", STR_ARG(field));
+
+			if (!answer_find(d->answers, id).ptr)
+				add_reading(readings, d, id, str_from_c(draft_key(d, i)));
+		}
+}
+
+static void add_main_columns(struct readings *readings, const struct draft *d)
+{
+	static const char *const fields[] = {
+		[COLUMN_TEXT] = "payee_id", [COLUMN_NUMBER] = "amount", [COLUMN_DATE] = "time"
+	};
+
+	add_picks(readings, d, fields);
+}
+
 static void add_other_columns(struct readings *readings, const struct draft *d)
 {
-	static const char *const picks[] = { [COLUMN_TEXT] = "column.payee_id",
-		                             [COLUMN_NUMBER] = "column.amount",
-		                             [COLUMN_DATE] = "column.time" };
+	static const char *const fields[] = {
+		[COLUMN_TEXT] = "product_id|category_id|customer_key",
+		[COLUMN_NUMBER] = "quantity|unit_price|paid_amount|cost|unit_cost",
+		[COLUMN_DATE] = "paid_at",
+	};
 
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		struct str id = str_from_c(picks[d->profile.columns[i].type]);
-
-		if (!d->used[i] && id.len && !answer_find(d->answers, id).ptr)
-			add_reading(readings, d, id, str_from_c(draft_key(d, i)));
-	}
+	add_main_columns(readings, d);
+	add_picks(readings, d, fields);
 }
 
 /* If the files lack no stored order, their IDs are the stored ones. */
@@ -84,6 +105,8 @@ static bool may_have_other_ids(struct baseline *baseline)
 
 static void add_other_ids(struct readings *readings, const struct draft *d)
 {
+	if (answer_find(d->answers, STR("column.order_id")).ptr)
+		return;
 	for (unsigned i = 0; i < d->profile.column_count; i++)
 		if ((draft_is_unused(d, i, COLUMN_TEXT) || draft_is_unused(d, i, COLUMN_NUMBER)) &&
 		    d->profile.columns[i].filled == d->profile.sample_count)
@@ -91,77 +114,194 @@ static void add_other_ids(struct readings *readings, const struct draft *d)
 			            str_from_c(draft_key(d, i)));
 }
 
+/* Returns the proposal for other earlier answers, or "" if they do not fit the file or request. */
+static struct str mapping_with(struct draft_basis basis, const struct profile *profile,
+                               struct str answers)
+{
+	struct draft draft;
+
+	basis.may_assume = true;
+	basis.earlier_answers = answers;
+	proposal_make(profile, &basis, profile->arena, &draft);
+	return rc_ok(proposal_check(&draft)) ? draft.result->mapping : STR("");
+}
+
 /* Finds the first reading that reproduces more stored orders than the import does, if any. */
-static struct rc find_better_reading(const struct draft_basis *current,
-                                     const struct profile *profile,
-                                     const struct unchanged_rows *rows,
-                                     void (*add)(struct readings *, const struct draft *),
+static struct rc find_better_reading(struct draft_basis basis, const struct profile *profile,
+                                     const struct unchanged_rows *rows, struct order_scope scope,
                                      struct str *out)
 {
+	struct order_counts current = unchanged_rows_in(rows, scope);
 	struct readings readings = { .count = 0 };
-	struct draft_basis basis = *current;
 	struct draft draft;
 	unsigned count;
 
 	basis.may_assume = true;
 	proposal_make(profile, &basis, profile->arena, &draft);
-	add(&readings, &draft);
+	if (scope.kind == SCOPE_OWN_IDS)
+		add_other_ids(&readings, &draft);
+	else if (2 * current.pending > current.stored)
+		add_other_columns(&readings, &draft);
+	else /* Each reading costs a pass over the files, and a few corrections are common. */
+		add_main_columns(&readings, &draft);
 	for (unsigned i = 0; i < readings.count && !out->len; i++) {
-		basis.earlier_answers = readings.answers[i];
-		proposal_make(profile, &basis, profile->arena, &draft);
-		TRY(unchanged_rows_count(rows, draft.result->mapping, &count));
-		if (count > rows->stored_count - rows->pending_count)
+		TRY(unchanged_rows_count(rows, mapping_with(basis, profile, readings.answers[i]),
+		                         scope, &count));
+		if (count > current.stored - current.pending)
 			*out = arena_str(rows->baseline->context->memory, readings.answers[i]);
 	}
 	return OK;
 }
 
-/* Stored IDs prove which column was chosen, whereas changed values could also be corrections. */
-static struct rc check_omitted_picks(struct mapping_choice *choice, const struct profile *profile,
-                                     struct unchanged_rows *rows)
-{
-	struct str answer = STR("");
+/* ---- recorded answers ---- */
 
-	if (choice->basis.has_mapping || choice->has_new_answers)
+/* The answers of the latest import apply as if the source had remembered them. */
+static struct rc recover_answers(struct mapping_choice *choice, const struct profile *profile,
+                                 const struct baseline *baseline)
+{
+	const struct past_import *latest = NULL;
+
+	if (choice->basis.has_mapping || choice->recovered.recorded.len ||
+	    choice->recovered.is_unusable)
 		return OK;
-	if (!choice->recovered_answer.len && 2 * rows->pending_count >= rows->stored_count &&
-	    may_have_other_ids(rows->baseline)) {
-		TRY(find_better_reading(&choice->basis, profile, rows, add_other_ids,
-		                        &choice->recovered_answer));
-		if (choice->recovered_answer.len)
-			return (struct rc){ RC_TRY_AGAIN };
+	for (const struct past_import *past = baseline->imports.first; past; past = past->next)
+		if (past->is_needed && (!latest || past->sent_ms > latest->sent_ms))
+			latest = past;
+	if (!latest || !latest->answers.len ||
+	    str_eq(latest->answers, choice->basis.request->answers) ||
+	    !mapping_with(choice->basis, profile, latest->answers).len)
+		return OK;
+	choice->recovered.recorded =
+		arena_printf(baseline->context->memory, "%.*s,", STR_ARG(latest->answers));
+	choice->must_restart = true;
+	return (struct rc){ RC_TRY_AGAIN };
+}
+
+/* A mapping without a payment date reproduces every unpaid order, and would hide its payment. */
+static struct str with_payment_date(struct str answers, struct str current, struct arena *arena)
+{
+	struct str column = answer_find(current, STR("column.paid_at"));
+
+	return column.len ? arena_printf(arena, "%.*s,column.paid_at=%.*s", STR_ARG(answers),
+	                                 STR_ARG(column))
+	                  : answers;
+}
+
+/* The files can combine orders that were imported with different answers. */
+static struct rc try_recorded_answers(const struct mapping_choice *choice,
+                                      const struct profile *profile, struct unchanged_rows *rows)
+{
+	struct id_map tried = ID_MAP(struct str, profile->arena);
+
+	for (const struct past_import *past = rows->baseline->imports.first; past;
+	     past = past->next) {
+		struct str answers;
+
+		if (!past->answers.ptr || id_map_find(&tried, past->answers))
+			continue;
+		id_map_get(&tried, past->answers);
+		answers = with_payment_date(past->answers, choice->basis.earlier_answers,
+		                            profile->arena);
+		TRY(unchanged_rows_keep(rows, mapping_with(choice->basis, profile, answers),
+		                        (struct order_scope){ SCOPE_ANSWERS, past->answers }));
 	}
-	if (rows->pending_count)
-		TRY(find_better_reading(&choice->basis, profile, rows, add_other_columns, &answer));
-	rows->is_in_doubt = answer.len || unchanged_rows_gain_column(rows);
 	return OK;
 }
+
+bool earlier_readings_restart(struct mapping_choice *choice, struct rc outcome)
+{
+	if (outcome.code != RC_DATA || !choice->recovered.recorded.len)
+		return choice->must_restart;
+	/* Release 0.5.0 did not apply the recorded answers, so they must not stop an import. */
+	choice->recovered.recorded = STR("");
+	choice->recovered.is_unusable = true;
+	return true;
+}
+
+/* ---- unknown answers ---- */
+
+/* Stored IDs prove which column was chosen. */
+static struct rc recover_ids(struct mapping_choice *choice, const struct profile *profile,
+                             const struct unchanged_rows *rows)
+{
+	if (choice->basis.has_mapping || choice->recovered.ids.len ||
+	    2 * rows->pending_count < rows->stored_count || !may_have_other_ids(rows->baseline))
+		return OK;
+	TRY(find_better_reading(choice->basis, profile, rows, ORDER_SCOPE(OWN_IDS),
+	                        &choice->recovered.ids));
+	choice->must_restart = choice->recovered.ids.len > 0;
+	return choice->must_restart ? (struct rc){ RC_TRY_AGAIN } : OK;
+}
+
+/* Other values can match by chance, so a guessed column keeps orders but is not remembered. */
+static struct rc guess_columns(const struct mapping_choice *choice, const struct profile *profile,
+                               struct unchanged_rows *rows)
+{
+	struct order_scope scope = ORDER_SCOPE(UNKNOWN_ANSWERS);
+	struct draft_basis basis = choice->basis;
+	struct str answers = STR("");
+
+	if (!unchanged_rows_in(rows, scope).pending)
+		return OK;
+	if (unchanged_rows_ignored_payments(rows)) {
+		basis.earlier_answers = arena_printf(
+			profile->arena, "%.*s,column.paid_at=", STR_ARG(basis.earlier_answers));
+		TRY(unchanged_rows_keep(rows, mapping_with(basis, profile, basis.earlier_answers),
+		                        scope));
+	}
+	if (choice->has_new_answers || !unchanged_rows_in(rows, scope).pending)
+		return OK;
+	TRY(find_better_reading(basis, profile, rows, scope, &answers));
+	if (answers.len)
+		TRY(unchanged_rows_keep(rows, mapping_with(basis, profile, answers), scope));
+	rows->is_in_doubt = !basis.has_mapping && rows->pending_count == rows->stored_count;
+	return OK;
+}
+
+static struct rc try_other_answers(const struct mapping_choice *choice,
+                                   const struct profile *profile, struct unchanged_rows *rows)
+{
+	struct readings readings = { .answers = { choice->basis.earlier_answers }, .count = 1 };
+	struct draft_basis basis = choice->basis;
+	struct draft draft;
+
+	basis.may_assume = true;
+	for (unsigned i = 0; i < readings.count && rows->pending_count; i++) {
+		struct str answers = basis.earlier_answers = readings.answers[i];
+		struct order_counts unknown;
+
+		proposal_make(profile, &basis, profile->arena, &draft);
+		if (i)
+			TRY(unchanged_rows_keep(rows, draft.result->mapping,
+			                        ORDER_SCOPE(WITH_HEADERS)));
+		add_other_answers(&readings, &draft, i ? str_split(&answers, '=') : STR(""));
+		/* Columns are combined only if most orders change, which corrections rarely do. */
+		unknown = unchanged_rows_in(rows, ORDER_SCOPE(UNKNOWN_ANSWERS));
+		if ((!i || str_starts(readings.answers[i], STR("column."))) &&
+		    !choice->has_new_answers && 2 * unknown.pending > unknown.stored)
+			add_main_columns(&readings, &draft);
+	}
+	return OK;
+}
+
+/* ---- all readings ---- */
 
 static struct rc try_proposals(struct mapping_choice *choice, struct unchanged_rows *rows,
                                struct arena *scratch)
 {
-	struct readings readings = { .answers = { choice->basis.earlier_answers }, .count = 1 };
-	struct draft_basis basis = choice->basis;
 	struct profile profile;
-	struct draft draft;
 
-	TRY(profile_read(basis.request, scratch, &profile));
+	TRY(profile_read(choice->basis.request, scratch, &profile));
+	TRY(recover_answers(choice, &profile, rows->baseline));
+	TRY(try_recorded_answers(choice, &profile, rows));
+	if (rows->baseline->input->mapping->source.len)
+		return OK;
 	if (rows->predates_headers && !choice->has_new_answers)
-		TRY(unchanged_rows_keep(rows, superseded_proposal(&profile), true));
-	basis.may_assume = true;
-	for (unsigned i = 0; i < readings.count && rows->pending_count; i++) {
-		struct str answers = basis.earlier_answers = readings.answers[i];
-
-		proposal_make(&profile, &basis, scratch, &draft);
-		if (i)
-			TRY(unchanged_rows_keep(rows, draft.result->mapping, false));
-		add_other_answers(&readings, &draft, i ? str_split(&answers, '=') : STR(""));
-		/* Another column affects most orders, whereas corrections affect a few. */
-		if ((!i || str_starts(readings.answers[i], STR("column."))) &&
-		    !choice->has_new_answers && 2 * rows->pending_count > rows->stored_count)
-			add_other_columns(&readings, &draft);
-	}
-	return check_omitted_picks(choice, &profile, rows);
+		TRY(unchanged_rows_keep(rows, superseded_proposal(&profile),
+		                        ORDER_SCOPE(BEFORE_HEADERS)));
+	TRY(try_other_answers(choice, &profile, rows));
+	TRY(recover_ids(choice, &profile, rows));
+	return guess_columns(choice, &profile, rows);
 }
 
 struct rc earlier_readings_apply(struct mapping_choice *choice, struct baseline *baseline)
@@ -178,10 +318,12 @@ struct rc earlier_readings_apply(struct mapping_choice *choice, struct baseline 
 		return OK;
 	TRY(unchanged_rows_find(baseline, &rows));
 	if (str_eq_c(source, "shopify") && !choice->has_new_answers) {
-		if (rows.predates_headers)
-			TRY(unchanged_rows_keep(&rows, superseded_shopify(true), true));
-		TRY(unchanged_rows_keep(&rows, superseded_shopify(false), false));
-	} else if (!source.len && (rows.pending_count || !choice->basis.has_mapping)) {
+		TRY(unchanged_rows_keep(&rows, superseded_shopify(true),
+		                        ORDER_SCOPE(BEFORE_HEADERS)));
+		TRY(unchanged_rows_keep(&rows, superseded_shopify(false),
+		                        ORDER_SCOPE(WITH_HEADERS)));
+	}
+	if (!request->mapping.content.ptr && (rows.pending_count || !choice->basis.has_mapping)) {
 		arena_init(&scratch, SCRATCH_ARENA_BYTES);
 		rc = try_proposals(choice, &rows, &scratch);
 		arena_release(&scratch);

@@ -337,7 +337,7 @@ struct rc import_files(struct session *session, const struct import_request *req
 
 	for (unsigned attempts = 1;; attempts++) {
 		int64_t reference_pin = job->reference_rows.pin, start_ms = progress_now_ms();
-		struct str recovered_answer = job->choice.recovered_answer;
+		struct recovered_answers recovered = job->choice.recovered;
 		int64_t pause_ms, resume_ms;
 		struct rc rc;
 
@@ -348,13 +348,13 @@ struct rc import_files(struct session *session, const struct import_request *req
 			             .batch = &job->batch,
 			             .now_ms = letter_now_ms(),
 			             .findings = &out->findings },
-			.choice.recovered_answer = recovered_answer,
+			.choice.recovered = recovered,
 			.reference_rows.pin = reference_pin,
 			.result = out,
 			.started_ms = started_ms,
 		};
 		rc = attempt(job);
-		if (job->choice.recovered_answer.len && !recovered_answer.len) {
+		if (!out->sent && earlier_readings_restart(&job->choice, rc)) {
 			findings_release(&out->findings);
 			session_give_up(session);
 			continue;

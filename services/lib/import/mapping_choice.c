@@ -100,7 +100,8 @@ static struct rc recall_or_propose(struct import_context *context, struct mappin
 	if (wants_new || (memory->is_custom && choice->has_new_answers))
 		*memory = (struct source_memory){ .has_imports = memory->has_imports };
 	basis->earlier_answers =
-		choice->recovered_answer.len ? choice->recovered_answer : memory->answers;
+		arena_printf(d->arena, "%.*s%.*s%.*s", STR_ARG(choice->recovered.ids),
+	                     STR_ARG(choice->recovered.recorded), STR_ARG(memory->answers));
 	basis->earlier_traits = choice->has_new_answers ? STR("") : memory->traits;
 	basis->has_mapping = memory->mapping.len > 0;
 	basis->is_inherited = memory->is_inherited;

@@ -8,10 +8,18 @@
 #include "services/lib/import/infer/draft.h"
 #include "services/lib/import/read/input.h"
 
+/* The answers of an earlier release, which one attempt at an import passes to the next. */
+struct recovered_answers {
+	struct str ids;      /* The stored orders show which column has their IDs. */
+	struct str recorded; /* The audit trail has these answers. */
+	bool is_unusable;    /* The files are invalid with the recorded answers. */
+};
+
 struct mapping_choice {
 	struct draft_basis basis;    /* This is set if the request has no mapping. */
 	struct source_memory memory; /* What the source will remember of this import. */
-	struct str recovered_answer; /* The stored orders show which column has their IDs. */
+	struct recovered_answers recovered;
+	bool must_restart;           /* This attempt has changed `recovered`. */
 	bool has_new_answers;        /* The request has answers other than a confirmation. */
 };
 

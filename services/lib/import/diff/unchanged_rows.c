@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/import/diff/unchanged_rows.h"
 
+#include "common/base/timestamp.h"
 #include "services/lib/import/diff/pass.h"
 #include "services/lib/import/history/history.h"
+#include "services/lib/import/model/revision.h"
 #include "services/lib/import/read/binding.h"
 #include "services/lib/import/read/index.h"
 #include "services/lib/import/read/sellers.h"
+#include "services/lib/import/read/value.h"
 
 #define SCRATCH_ARENA_BYTES ((size_t)1 << 20)
 #define MAX_NAMED_ORDERS 10
+#define BOOKING_DELAY_MS (3 * MS_PER_DAY) /* A payment can take this long to reach an export. */
 
 struct pending_order {
 	struct str id;
@@ -18,7 +22,7 @@ struct pending_order {
 /* One way to read the files, and the records that it turns into their stored orders. */
 struct reading {
 	const struct mapping *mapping;
-	bool is_current, predates_headers, has_own_ids;
+	struct order_scope scope;
 	struct id_map matches;
 };
 
@@ -26,6 +30,25 @@ static struct order_history *history_of(struct baseline *baseline,
                                         const struct import_record *record)
 {
 	return record && !record->invalid ? baseline_order(baseline, record)->history : NULL;
+}
+
+static bool is_in_scope(const struct order_history *history, struct order_scope scope)
+{
+	const struct past_import *writer;
+
+	if (!history)
+		return false;
+	writer = history->writer;
+	switch (scope.kind) {
+	case SCOPE_WITH_HEADERS: return !history->predates_headers;
+	case SCOPE_BEFORE_HEADERS: return history->predates_headers;
+	case SCOPE_ANSWERS:
+		return writer && writer->answers.ptr && str_eq(writer->answers, scope.answers);
+	case SCOPE_UNKNOWN_ANSWERS: return writer && !writer->has_memory && !writer->answers.ptr;
+	case SCOPE_OWN_IDS: return history->sent != 0;
+	case SCOPE_ALL: break;
+	}
+	return true;
 }
 
 static struct rc note_matches(void *self, enum record_kind kind, struct diff *diffs, unsigned count)
@@ -47,19 +70,16 @@ static struct rc compare_reading(struct baseline *baseline, struct import_input 
 	/* A mapping that cannot read the files matches no order. */
 	if (!rc_ok(bind_files(input)) || !rc_ok(index_rows(input)))
 		return OK;
-	if (reading->has_own_ids)
+	if (reading->scope.kind == SCOPE_OWN_IDS)
 		TRY(history_load(&copy));
 	for (struct import_record *r = input->records[RECORD_ORDER].first; r; r = r->next) {
 		struct order_history *history =
-			reading->has_own_ids
+			reading->scope.kind == SCOPE_OWN_IDS
 				? history_of(&copy, r)
 				: history_of(baseline,
 		                             index_find(baseline->input, RECORD_ORDER, r->id));
 
-		if (reading->has_own_ids)
-			r->invalid |= !history || !history->sent;
-		else if (history && (reading->is_current ||
-		                     history->predates_headers == reading->predates_headers))
+		if (is_in_scope(history, reading->scope))
 			baseline_order(&copy, r)->history = history;
 		else
 			r->invalid = true;
@@ -96,7 +116,7 @@ static struct rc find_matches(struct baseline *baseline, struct reading *reading
 struct rc unchanged_rows_find(struct baseline *baseline, struct unchanged_rows *out)
 {
 	const struct import_record *first = baseline->input->records[RECORD_ORDER].first;
-	struct reading current = { .mapping = baseline->input->mapping, .is_current = true };
+	struct reading current = { .mapping = baseline->input->mapping, .scope.kind = SCOPE_ALL };
 	struct arena scratch;
 	struct rc rc;
 
@@ -112,6 +132,8 @@ struct rc unchanged_rows_find(struct baseline *baseline, struct unchanged_rows *
 	for (const struct import_record *r = first; r; r = r->next) {
 		const struct order_history *history = history_of(baseline, r);
 
+		if (history && history->writer)
+			history->writer->is_needed = !history->writer->has_memory;
 		if (history &&
 		    !id_map_find(&current.matches, r->is_credit ? r->related->id : r->id)) {
 			id_map_get(&out->pending, r->id);
@@ -120,7 +142,25 @@ struct rc unchanged_rows_find(struct baseline *baseline, struct unchanged_rows *
 	}
 	out->pending_count = out->pending.count;
 	arena_release(&scratch);
-	return rc;
+	TRY(rc);
+	return past_imports_read_answers(&baseline->imports, baseline->context->session);
+}
+
+struct order_counts unchanged_rows_in(const struct unchanged_rows *rows, struct order_scope scope)
+{
+	struct order_counts counts = { 0, 0 };
+
+	for (const struct import_record *r = rows->baseline->input->records[RECORD_ORDER].first; r;
+	     r = r->next) {
+		const struct pending_order *order;
+
+		if (!is_in_scope(history_of(rows->baseline, r), scope))
+			continue;
+		order = id_map_find(&rows->pending, r->id);
+		counts.stored++;
+		counts.pending += order && !order->is_kept;
+	}
+	return counts;
 }
 
 /* An order and its credit notes must be read with the same mapping. */
@@ -131,7 +171,8 @@ static void exclude_changed_credits(const struct import_input *input, const stru
 
 	for (const struct import_record *r = input->records[RECORD_ORDER].first; r; r = r->next)
 		if (r->is_credit &&
-		    ((!id_map_find(unchanged, r->id) && reading->predates_headers) ||
+		    ((!id_map_find(unchanged, r->id) &&
+		      reading->scope.kind == SCOPE_BEFORE_HEADERS) ||
 		     (r->related->has_header && !id_map_find(unchanged, r->related->id))))
 			id_map_get(excluded, r->related->id);
 }
@@ -181,10 +222,11 @@ static bool parse_reading(const struct import_input *input, struct str text, str
 	return true;
 }
 
-struct rc unchanged_rows_count(const struct unchanged_rows *rows, struct str text, unsigned *out)
+struct rc unchanged_rows_count(const struct unchanged_rows *rows, struct str text,
+                               struct order_scope scope, unsigned *out)
 {
 	struct mapping mapping = { .section_count = 0 };
-	struct reading reading = { .mapping = &mapping, .has_own_ids = true };
+	struct reading reading = { .mapping = &mapping, .scope = scope };
 	struct arena scratch;
 	struct rc rc = OK;
 
@@ -196,16 +238,17 @@ struct rc unchanged_rows_count(const struct unchanged_rows *rows, struct str tex
 	return rc;
 }
 
-struct rc unchanged_rows_keep(struct unchanged_rows *rows, struct str text, bool predates_headers)
+struct rc unchanged_rows_keep(struct unchanged_rows *rows, struct str text,
+                              struct order_scope scope)
 {
 	struct import_input *input = rows->baseline->input;
 	struct arena *arena = input->context->memory;
 	struct mapping *mapping = arena_alloc(arena, sizeof(*mapping));
-	struct reading reading = { .mapping = mapping, .predates_headers = predates_headers };
+	struct reading reading = { .mapping = mapping, .scope = scope };
 	struct id_map excluded = ID_MAP(struct str, arena);
 	bool is_useful = false;
 
-	if (!rows->pending_count || !parse_reading(input, text, mapping))
+	if (!unchanged_rows_in(rows, scope).pending || !parse_reading(input, text, mapping))
 		return OK;
 	TRY(try_reading(rows, reading, &is_useful));
 	if (!is_useful)
@@ -227,22 +270,29 @@ struct rc unchanged_rows_keep(struct unchanged_rows *rows, struct str text, bool
 	return OK;
 }
 
-bool unchanged_rows_gain_column(const struct unchanged_rows *rows)
+bool unchanged_rows_ignored_payments(const struct unchanged_rows *rows)
 {
 	struct import_input *input = rows->baseline->input;
-	bool had_payments = false, adds_payments = false;
+	unsigned dates = 0, passed = 0;
 
 	for (struct import_record *r = input->records[RECORD_ORDER].first; r; r = r->next) {
 		const struct order_history *history = history_of(rows->baseline, r);
 
-		had_payments |= history && history->transfers;
-		if (!history || history->transfers || !id_map_find(&rows->pending, r->id))
+		if (!is_in_scope(history, ORDER_SCOPE(UNKNOWN_ANSWERS)))
 			continue;
+		for (const struct past_transfer *past = history->transfers; past;
+		     past = past->earlier)
+			if (str_eq(revision_base(past->logged.id), INFERRED_PAYMENT))
+				return false;
 		arena_clear(input->context->batch);
 		for (const struct row *row = rows_read(input, r); row; row = row->next)
-			adds_payments |= row->values[FLD_PAID_AT] != NULL;
+			if (row->values[FLD_PAID_AT]) {
+				dates++;
+				passed += row_time_ms(row, FLD_PAID_AT) + BOOKING_DELAY_MS <
+				          history->writer->sent_ms;
+			}
 	}
-	return adds_payments ? !had_payments : rows->pending_count == rows->stored_count;
+	return 2 * passed > dates;
 }
 
 void unchanged_rows_warn(const struct unchanged_rows *rows)

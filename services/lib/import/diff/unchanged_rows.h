@@ -20,14 +20,36 @@ struct unchanged_rows {
 	struct str example;
 };
 
+/* Selects the stored orders on which an earlier mapping is tried. */
+struct order_scope {
+	enum {
+		SCOPE_WITH_HEADERS,
+		SCOPE_BEFORE_HEADERS, /* Release 0.4.0 stored the orders. */
+		SCOPE_ANSWERS,        /* Release 0.5.0 stored them with these answers. */
+		SCOPE_UNKNOWN_ANSWERS,
+		SCOPE_ALL,
+		SCOPE_OWN_IDS, /* The source's orders with the IDs that the mapping reads. */
+	} kind;
+	struct str answers;
+};
+
+#define ORDER_SCOPE(name) ((struct order_scope){ .kind = SCOPE_##name })
+
+struct order_counts {
+	unsigned stored, pending;
+};
+
+/* Also reads the answers of the imports that wrote the orders. */
 struct rc unchanged_rows_find(struct baseline *, struct unchanged_rows *out);
-/* Tries an earlier mapping on the orders that 0.4.0 stored, or else on the later orders. */
-struct rc unchanged_rows_keep(struct unchanged_rows *, struct str text, bool predates_headers);
-/* Counts the source's stored orders that a mapping reproduces, under the IDs that it reads. */
-struct rc unchanged_rows_count(const struct unchanged_rows *, struct str text, unsigned *out);
-/* Reports whether the changes look like a column that was left out: they affect every stored
- * order, or add the first payments. */
-bool unchanged_rows_gain_column(const struct unchanged_rows *);
+struct order_counts unchanged_rows_in(const struct unchanged_rows *, struct order_scope);
+/* Keeps the pending orders that an earlier mapping reproduces. */
+struct rc unchanged_rows_keep(struct unchanged_rows *, struct str text, struct order_scope);
+/* Counts the stored orders that a mapping reproduces. */
+struct rc unchanged_rows_count(const struct unchanged_rows *, struct str text, struct order_scope,
+                               unsigned *out);
+/* Reports whether the imports with unknown answers ignored the payment dates: they stored none,
+ * although most of these dates had already passed. */
+bool unchanged_rows_ignored_payments(const struct unchanged_rows *);
 /* Warns about the orders that are kept, and about changes that are in doubt. */
 void unchanged_rows_warn(const struct unchanged_rows *);
 

@@ -7,6 +7,7 @@
 #include "services/lib/import/history/coverage.h"
 #include "services/lib/import/history/order_facts.h"
 #include "services/lib/import/history/order_log.h"
+#include "services/lib/import/history/past_imports.h"
 #include "services/lib/import/model/day_range.h"
 #include "services/lib/import/model/side_table.h"
 #include "services/lib/import/read/input.h"
@@ -23,6 +24,8 @@ struct order_history {
 	const char *creator, *corrector, *voider; /* These are sources of events, or NULL. */
 	/* This source wrote the order's facts and credits without an import header, as 0.4.0 did. */
 	bool predates_headers;
+	/* The last two imports of this source that wrote the order's facts or its payment date. */
+	struct past_import *writer, *previous_writer;
 	/* The facts that this source has set, and those that another source set last. */
 	uint32_t sent, corrected;
 	uint32_t sent_digests[ORDER_FACTS];
@@ -57,6 +60,7 @@ struct order_baseline {
 	struct undo_state *undo;
 	bool missing;       /* See missing.h. */
 	bool is_reexported; /* The files repeat most of the import that sent the missing order. */
+	bool is_of_other_branch; /* The files were not meant to contain the missing order. */
 };
 
 struct destination {
@@ -73,6 +77,7 @@ struct baseline {
 	struct day_range order_days;                     /* The dates of the orders in the files. */
 	struct day_range row_days; /* This also includes their payments, refunds and credits. */
 	struct coverage coverage;
+	struct past_imports imports;
 	const struct import_run *undone; /* The import that is being reversed, or NULL. */
 	/* See missing.h. */
 	struct id_map similar_orders;

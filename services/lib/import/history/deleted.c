@@ -7,6 +7,7 @@
 #include "services/lib/import/history/reexport.h"
 #include "services/lib/import/model/revision.h"
 #include "services/lib/import/read/index.h"
+#include "services/lib/import/read/sellers.h"
 #include "services/lib/import/read/value.h"
 
 /* An import whose omitted records outnumber the rows by this much is not being exported again, so
@@ -46,7 +47,7 @@ struct deletions {
 	struct baseline *baseline;
 	struct listing listings[TRANSFER_KINDS];
 	struct day_range order_file_days;
-	struct id_map in_files, orders;
+	struct id_map in_files, orders, sellers;
 	struct reexports reexports;
 	bool repeats_transfers;
 };
@@ -80,6 +81,7 @@ struct deletions *deletions_new(struct baseline *baseline)
 
 	d->baseline = baseline;
 	d->in_files = ID_MAP(struct str, baseline->context->memory);
+	d->sellers = ID_MAP(struct str, baseline->context->memory);
 	deletions_forget_events(d);
 	for (const struct source *source = baseline->input->sources; source; source = source->next)
 		for (enum transfer_kind kind = 0; kind < TRANSFER_KINDS; kind++) {
@@ -109,11 +111,23 @@ static void add_transfer_row(struct deletions *d, const struct row *row, enum tr
 		           transfer_key(kind, row->record->id, value_text(id), d->in_files.arena));
 }
 
+static void add_sellers(struct deletions *d, const struct row *row)
+{
+	for (struct str rest = value_text(row->values[FLD_PAYEE_ID]); rest.len;) {
+		struct str payee_id = sellers_find(row->input, seller_next(&rest).name);
+
+		if (!id_map_find(&d->sellers, payee_id))
+			id_map_get(&d->sellers, arena_str(d->sellers.arena, payee_id));
+	}
+}
+
 void deletions_add_row(struct deletions *d, const struct row *row, int64_t at_ms)
 {
 	const struct source *source = row->link->binding->source;
 	int32_t day = zone_day(d->baseline->context->zone, at_ms);
 
+	if (row->values[FLD_PAYEE_ID])
+		add_sellers(d, row);
 	if (!at_ms)
 		return;
 	coverage_add_row(&d->baseline->coverage, row, at_ms);
@@ -271,13 +285,24 @@ static void add_transfer(struct deletions *d, const struct message *message,
 	order->transfers = transfer;
 }
 
-static void add_order(struct deletions *d, const struct message *message, const struct event *event)
+static bool may_share_seller(const struct deletions *d, struct order_created_split_list splits)
+{
+	for (unsigned i = 0; i < splits.count; i++)
+		if (id_map_find(&d->sellers, splits.items[i].payee_id))
+			return true;
+	return !splits.count || !d->sellers.count;
+}
+
+static void add_order(struct deletions *d, const struct message *message, const struct event *event,
+                      const struct order_facts *facts)
 {
 	struct str order_id = *(const struct str *)event->data;
 	const struct import_record *record = index_find(d->baseline->input, RECORD_ORDER, order_id);
 	int32_t day = zone_day(d->baseline->context->zone, event->time_ms);
 	struct past_export *origin = reexports_add(&d->reexports, message, day);
 
+	origin->orders++;
+	origin->may_share_seller |= may_share_seller(d, facts->order.splits);
 	if (record && (record->has_header || record->filtered || record->invalid)) {
 		origin->repeated++;
 	} else if (is_much_larger(d, origin)) {
@@ -309,7 +334,7 @@ void deletions_add_event(struct deletions *d, const struct message *message,
 	named = facts_apply_event(&facts, event);
 	if (named == ALL_FACTS && d->order_file_days.exists &&
 	    str_eq(event->source, baseline->input->event_source))
-		add_order(d, message, event);
+		add_order(d, message, event, &facts);
 	order = id_map_find(&d->orders, *(const struct str *)event->data);
 	if (!order)
 		return;
@@ -361,6 +386,14 @@ static bool looks_beyond_dates(const struct import_input *input)
 {
 	return !input->covered_days.exists &&
 	       input->mapping->policies[POLICY_MISSING] != MISSING_VOID;
+}
+
+/* An import that shares no record and no seller with the files exported another branch. A single
+ * order does not show this, because it could be a seller's only sale, which was then deleted. */
+static bool is_of_other_branch(const struct deletions *d, const struct past_export *past)
+{
+	return past && !past->repeated && !past->may_share_seller && past->orders > 1 &&
+	       !missing_is_requested(d->baseline->input);
 }
 
 static bool is_expected(const struct deletions *d, const struct import_record *order,
@@ -437,6 +470,12 @@ static void resolve_order(const struct deletions *d, const struct tracked_order 
 	if (record)
 		baseline_order(baseline, record)->is_reexported =
 			absence->origin && absence->origin->repeated > absence->origin->lacking;
+	if (is_of_other_branch(d, absence->origin)) {
+		if (record)
+			baseline_order(baseline, record)->is_of_other_branch = true;
+		if (!record || !record->first)
+			return;
+	}
 	if (order->is_voided || is_excluded(record) ||
 	    (record && (record->invalid ||
 	                (baseline_order(baseline, record)->missing && !order->is_cancelled))))

@@ -8,6 +8,7 @@
 #include "services/lib/import/history/missing.h"
 #include "services/lib/import/history/moves.h"
 #include "services/lib/import/history/stored_orders.h"
+#include "services/lib/import/model/revision.h"
 #include "services/lib/import/read/index.h"
 #include "services/lib/import/read/value.h"
 
@@ -47,10 +48,10 @@ static void survey_order(void *self, struct import_record *record, const struct 
 	for (const struct row *row = rows; row; row = row->next) {
 		int64_t at_ms = row_time_ms(row, FLD_TIME);
 
+		deletions_add_row(scan->deletions, row, at_ms);
 		if (!at_ms)
 			continue;
 		include_time(scan, at_ms);
-		deletions_add_row(scan->deletions, row, at_ms);
 		if (row_is_header(row) && !row->link->is_credit)
 			day_range_add(&baseline->order_days,
 			              zone_day(baseline->context->zone, at_ms));
@@ -143,8 +144,23 @@ static bool track_undo(struct order_history *history, uint32_t named, struct run
 	return true;
 }
 
+static void set_writer(struct order_history *history, struct past_import *past,
+                       struct run_header run)
+{
+	if (!past)
+		return;
+	if (str_eq_c(run.kind, RUN_UNDO)) {
+		if (history->writer == past)
+			history->writer = history->previous_writer;
+	} else if (history->writer != past) {
+		history->previous_writer = history->writer;
+		history->writer = past;
+	}
+}
+
 static void add_facts(const struct import_input *input, struct order_history *history,
-                      const struct event *event, const char *source, struct run_header run)
+                      const struct event *event, const char *source, struct run_header run,
+                      struct past_import *past)
 {
 	struct order_facts facts = { .voided = false };
 	uint32_t named = facts_apply_event(&facts, event);
@@ -160,6 +176,8 @@ static void add_facts(const struct import_input *input, struct order_history *hi
 			history->creator = source;
 		history->voider = facts.voided ? source : NULL;
 	}
+	if (named)
+		set_writer(history, past, run);
 	if (track_undo(history, named, run, input->context->memory))
 		return;
 	if (is_own_source(input, source)) {
@@ -194,6 +212,7 @@ static void on_record(void *self, const struct message *message)
 	struct baseline *baseline = scan->baseline;
 	struct import_record *record;
 	struct order_history *history;
+	struct past_import *past = NULL;
 	struct logged_transfer transfer;
 	struct event event;
 	struct str order_id;
@@ -206,7 +225,11 @@ static void on_record(void *self, const struct message *message)
 	record = index_find(baseline->input, RECORD_ORDER, order_id);
 	history = record ? baseline_order(baseline, record)->history : NULL;
 	deletions_add_event(scan->deletions, message, &event);
+	if (str_eq(event.source, baseline->input->event_source))
+		past = past_imports_add(&baseline->imports, message);
 	if (order_log_transfer(&event, &transfer)) {
+		if (history && str_eq(revision_base(transfer.id), INFERRED_PAYMENT))
+			set_writer(history, past, order_log_run(message));
 		if (history)
 			add_transfer(scan, history, transfer, intern(scan, event.source).ptr,
 			             order_log_run(message));
@@ -217,7 +240,7 @@ static void on_record(void *self, const struct message *message)
 	}
 	if (history)
 		add_facts(baseline->input, history, &event, intern(scan, event.source).ptr,
-		          order_log_run(message));
+		          order_log_run(message), past);
 	if (!record || !(record->has_header || record->invalid))
 		missing_add_event(baseline, order_id, &event);
 }

@@ -165,6 +165,8 @@ static void confirm_order(void *self, struct import_record *record, const struct
 	similar = id_map_get(&baseline->similar_orders,
 	                     arena_str(arena, similarity_key(baseline->input, record->id, day)));
 	similar->record = record;
+	if (baseline_order(baseline, record)->is_of_other_branch)
+		return;
 	if (!missing_is_requested(baseline->input) && !record->filtered &&
 	    !coverage_contains(&baseline->coverage, baseline->input, stored->created_ms))
 		return;

@@ -17,6 +17,8 @@ struct past_export {
 	/* Of the records that the import sent, these are in the files, or else outside their dates. */
 	unsigned repeated, omitted;
 	unsigned lacking; /* These orders are within the files' dates, but absent. */
+	unsigned orders;
+	bool may_share_seller; /* One of its orders has a seller of the files, or none. */
 };
 
 struct reexports {

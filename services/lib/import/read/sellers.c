@@ -73,13 +73,25 @@ bool sellers_contain(struct import_input *input, struct str text)
 	       id_map_find(&input->seller_names, name_normalize(text, input->context->batch));
 }
 
+/* Returns NULL if the text is already an ID, or is unknown. */
+static const struct seller_name *find_name(struct import_input *input, struct str text)
+{
+	if (!text.len || reference_knows_payee(&input->context->reference, text))
+		return NULL;
+	return id_map_find(&input->seller_names, name_normalize(text, input->context->batch));
+}
+
+struct str sellers_find(struct import_input *input, struct str text)
+{
+	const struct seller_name *entry = find_name(input, text);
+
+	return entry ? entry->payee_id : text;
+}
+
 struct str row_payee(const struct row *row, enum import_field field, struct str text)
 {
-	const struct seller_name *entry;
+	const struct seller_name *entry = find_name(row->input, text);
 
-	if (!text.len || reference_knows_payee(&row->context->reference, text))
-		return text;
-	entry = id_map_find(&row->input->seller_names, name_normalize(text, row->context->batch));
 	if (entry && entry->namesake_id.ptr)
 		row_error(row, field, "both %.*s and %.*s have this name: use the person's ID",
 		          STR_ARG(entry->payee_id), STR_ARG(entry->namesake_id));

@@ -14,8 +14,9 @@ void sellers_load(struct import_input *);
 /* Registers a payee. The name is optional, and both strings are copied. */
 void sellers_add(struct import_input *, struct str payee_id, struct str name);
 bool sellers_contain(struct import_input *, struct str text);
-/* Returns the payee's ID, or the text itself if no payee matches. An ambiguous name is reported
- * against the field. */
+/* Returns the payee's ID, or the text itself if no payee matches. */
+struct str sellers_find(struct import_input *, struct str text);
+/* Does the same, and reports an ambiguous name against the field. */
 struct str row_payee(const struct row *, enum import_field, struct str text);
 
 struct listed_seller {

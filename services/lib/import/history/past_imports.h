@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The imports of this source that wrote the stored orders. Release 0.5.0 remembered no mappings,
+ * but its command lines are in the audit trail. Everything lives in the session's arena.
+ */
+#ifndef TALLY_IMPORT_PAST_IMPORTS_H
+#define TALLY_IMPORT_PAST_IMPORTS_H
+
+#include "common/base/id_map.h"
+#include "services/lib/import/history/order_log.h"
+
+struct past_import {
+	struct past_import *next;
+	struct str file;
+	int64_t sent_ms;    /* The broker's timestamp of one of its events. */
+	bool has_memory;    /* See source_memory.h. */
+	bool is_needed;     /* It has no memory, and wrote an order that is in the files. */
+	struct str answers; /* This is absent if they are unknown, and empty if there were none. */
+};
+
+struct past_imports {
+	struct id_map by_start;
+	struct past_import *first;
+};
+
+struct past_imports past_imports_new(struct arena *);
+/* Returns the import that sent an event, or NULL if the event has no import header. */
+struct past_import *past_imports_add(struct past_imports *, const struct message *);
+/* Sets the answers of the needed imports. The audit trail and the permission to read it are
+ * optional, but other Kafka errors are returned. */
+struct rc past_imports_read_answers(struct past_imports *, struct session *);
+
+#endif
