@@ -3,7 +3,7 @@
  * Remembers the template and the parameters of each message that a thread formats, so that a
  * message can travel as a plain string and still be translated at the end of a request.
  *
- * Only the dashboard opens journals. A journal owns its entries until it is closed, and allocates
+ * Workers do not open journals. A journal owns its entries until it is closed, and allocates
  * nothing before its first entry. Its size is limited, so a message may have no entry.
  */
 #ifndef TALLY_BASE_MESSAGE_JOURNAL_H
