@@ -179,6 +179,7 @@ def each_vendor_sample_has_its_totals(im):
         row = totals[path.stem]
         for payee, total in (("Bo", int(row["sales"])), ("Ana", int(row["collected"]))):
             result = im.pays(None, {payee: total / 10} if total else {},
+                             *(("--answer", row["answers"]) if row["answers"] else ()),
                              data=sample(path.stem).replace("Bo", payee))
             must(path.read_text().splitlines()[0] in result["proposed_mapping"] and
                  UNREVIEWED not in result["stderr"], f"{path.stem}: {result}")
@@ -190,10 +191,64 @@ def without(data, *headings):
     return table(*(",".join(row[i] for i in kept) for row in rows))
 
 
+def with_column(data, heading, value):
+    header, *rows = data.splitlines()
+    return table(f"{header},{heading}", *(f"{row},{value}" for row in rows))
+
+
+def a_format_stops_at_rows_that_it_would_misread(im):
+    zoho, items, shop = sample("zoho"), sample("zoho-items"), sample("woocommerce")
+    partly_paid = items.replace("200,200,200,", "200,200,110,2020-03-11")
+    square = sample("square").splitlines()
+    for data, advice in (
+        (partly_paid, "a partial payment needs"),
+        (without(partly_paid, "Balance"), "a partial payment needs"),
+        *((with_column(one, "WriteOff Amount", 20), "count as paid") for one in (zoho, items)),
+        *((with_column(one, *column), "clear this cell")
+          for one in (items, sample("zoho-credit-notes"))
+          for column in (("Is Inclusive Tax", "true"), ("Entity Discount Amount", 10),
+                         ("Entity Discount Percent", 5), ("Adjustment", -5))),
+        (with_column(zoho, "Shipping Charge Tax Amount", 1), "tax on shipping"),
+        *((with_column(without(one, "Currency Code"), "Exchange Rate", 0.2), "Currency Code column")
+          for one in (zoho, items, sample("zoho-credit-notes"))),
+        (without(sample("odoo-currency"), "Currency"), "add the Currency column"),
+        *((sample(name).replace("INV/", "BILL/"), "vendor bill")
+          for name in ("odoo", "odoo-currency")),
+        (table(square[0], square[2], square[4]), "a1-Payment"),
+        (sample("xero").replace("TrackingOption1", "Seller").replace(",-", ","), "count as a sale"),
+        (shop.replace(",44,4,", ",-44,-4,"), "separate refund rows"),
+        (with_column(shop, "Payment Method Title", "Check payments"), "add the Paid Date column"),
+        (shop.replace("Quantity", "Quantity (- Refund)").replace(",0,340", ",34,340"),
+         "add the Quantity column"),
+    ):
+        im.rejects(None, advice, data=data)
+    im.rejects("[orders]\nwhere = {A} is b\notherwise = c", "must follow an expect", data=zoho)
+
+
+def a_format_reads_tax_currencies_and_payments(im):
+    shop, deals = sample("woocommerce"), with_column(sample("hubspot"), "Currency", "BRL")
+    converted = with_column(deals, "Amount in company currency", 500)
+    on_delivery = with_column(shop, "Payment Method Title", "Cash on delivery").replace("Bo", "Ana")
+    for data, pay in (
+        (sample("zoho").replace("198,198,", "198,99,2020-03-11").replace("Bo", "Ana"), {"Ana": 59}),
+        (sample("square").replace("$5.40", "$54.00"), {"Bo": 5}),
+        (sample("zoho-credit-notes") + "2020-03-12,CN-1,Closed,Bo,Discount,1,-10,0,0,100",
+         {"Bo": -9}),
+        (deals, {"Bo": 48}),
+        (converted, {"Bo": 50}),
+        (without(converted, "Currency"), {"Bo": 50}),
+        (shop.replace(",0,340", ",34,340"), {"Bo": 31}),
+        (on_delivery.replace("Completed", "Processing"), {}),
+        (with_column(on_delivery, "Paid Date", "2020-03-09"), {"Ana": 30}),
+        (sample("quickbooks").replace("1002,Bo", "1001,Ana"), {"Bo": 75, "Ana": -8}),
+    ):
+        must("identified_by" in im.pays(None, pay, data=data)["proposed_mapping"], data)
+
+
 def a_customized_export_gets_the_general_proposal(im):
     data = sample("salesforce").replace("Prospecting", "Signed")
     must("identified_by" not in im.run(None, data=data, status=None)["proposed_mapping"], data)
-    data = without(sample("zoho"), "Item Tax Amount").replace("Shipping Charge", "Discount Amount")
+    data = without(sample("zoho"), "Shipping Charge")
     im.rejects(None, "Which column has the amount?", data=data)
     data = DEALS.replace("Contract Sent", "Signed")
     im.rejects(None, 'stage "Signed" won', data=data)
@@ -204,8 +259,8 @@ def a_format_survives_added_and_removed_columns(im):
     items = sample("zoho-items")
     im.pays(None, {"Bo": 66}, data=without(items, "Item Total", "Balance", "Last Payment Date"))
     im.pays(None, {"Ana": 46}, data=without(items, "Balance").replace("Bo", "Ana"))
-    header, *rows = without(sample("zoho"), "Invoice ID").splitlines()
-    im.pays(None, {"Bo": 68}, data=table(f"{header},Discount Amount", *(f"{r},0" for r in rows)))
+    im.pays(None, {"Bo": 68},
+            data=with_column(without(sample("zoho"), "Invoice ID"), "Discount Amount", 0))
 
 
 def a_rate_of_one_needs_no_question(im):
@@ -232,6 +287,8 @@ if __name__ == "__main__":
         a_saved_mapping_reports_what_was_not_reviewed,
         answers_describe_other_documents,
         each_vendor_sample_has_its_totals,
+        a_format_stops_at_rows_that_it_would_misread,
+        a_format_reads_tax_currencies_and_payments,
         a_customized_export_gets_the_general_proposal,
         a_format_survives_added_and_removed_columns,
         a_rate_of_one_needs_no_question,

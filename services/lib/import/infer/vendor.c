@@ -31,7 +31,8 @@ static bool has_expected_values(const struct draft *d, const struct filter *filt
 	unsigned index = draft_column_named(d, filter->subject->text);
 	const struct column *column;
 
-	if (index == NO_COLUMN || !filter->expected)
+	/* Advice marks rows that the general proposal could not read correctly either. */
+	if (index == NO_COLUMN || !filter->expected || filter->advice.len)
 		return has_columns(d, filter->subject);
 	column = &d->profile.columns[index];
 	for (unsigned i = 0; filter->test == FILTER_EQUALS && i < column->value_count; i++)

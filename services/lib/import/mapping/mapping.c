@@ -365,6 +365,13 @@ static struct rc parse_attribute(struct mapping *mapping, struct section *sectio
 	return parse_template(mapping, value, arena, &(*link)->value);
 }
 
+static struct rc parse_advice(struct section *section, struct str key, struct str value)
+{
+	if (!section->filter_count || !section->filters[section->filter_count - 1].expected)
+		return rc_fail(RC_DATA, "an otherwise line must follow an expect line");
+	return set_once(&section->filters[section->filter_count - 1].advice, key, value);
+}
+
 static struct rc parse_field(struct mapping *mapping, struct str key, struct str value,
                              struct arena *arena)
 {
@@ -375,6 +382,8 @@ static struct rc parse_field(struct mapping *mapping, struct str key, struct str
 
 	if (str_eq_c(key, "where") || str_eq_c(key, "expect"))
 		return parse_filter(mapping, section, value, str_eq_c(key, "expect"), arena);
+	if (str_eq_c(key, "otherwise"))
+		return parse_advice(section, key, value);
 	if (str_eq_c(key, "file"))
 		return set_once(&section->file, key, value);
 	if (str_eq_c(key, "sheet"))

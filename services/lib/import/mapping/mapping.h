@@ -181,6 +181,7 @@ struct filter {
 	bool negated;
 	bool expected; /* A row that fails the test is an error instead of being excluded. */
 	struct str values;
+	struct str advice; /* The text of the `otherwise` line that follows an `expect` line. */
 };
 
 /* A row has no value for FLD_ATTRIBUTE until one of these templates is evaluated into it. */

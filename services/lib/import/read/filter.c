@@ -99,7 +99,10 @@ static bool is_tolerated(const struct mapping *mapping, const struct filter *fil
 
 static void report_unexpected(const struct row *row, const struct filter *filter)
 {
-	if (is_tolerated(row_mapping(row), filter))
+	if (filter->advice.len)
+		row_error(row, FLD_VALUE, "the mapping cannot read this row: %.*s",
+		          STR_ARG(filter->advice));
+	else if (is_tolerated(row_mapping(row), filter))
 		findings_warning(row->context->findings, row->link->binding->source->name,
 		                 "the column %.*s is not imported, but its values could affect pay",
 		                 STR_ARG(filter->subject->text));
