@@ -5,6 +5,7 @@
 Every contest has ties, and the expected ranks follow from the true sales and visits alone. The
 workers also receive wrong sellers, wrong amounts and many records that never happened, in random
 order. The contests and a leaderboard start at a random point in March's events, and before April's.
+In May and June, mistakes push true sales into a higher tier.
 """
 import json
 import os
@@ -44,6 +45,10 @@ REFERENCE = [
       for one, team in TEAMS.items()),
     *({"kind": "person", "payee_id": one, "team_id": teams[one], "level": 2, "valid_from": day}
       for one in AWAY for day, teams in ((AWAY_FROM, AWAY), (AWAY_UNTIL, TEAMS)))]
+# Each case has a level, a contest period, and the percentage that its true sale must earn.
+TIER_CASES = {"weekly": (1, "2026-W20", 1), "late": (1, "2026-W20", 3), "moved": (1, "2026-05", 1),
+              "refund": (1, "2026-05", 1), "quota": (3, "2026-05", 1), "yearly": (4, "2026-06", 1),
+              "empty": (1, "2026-W20", 0)}
 
 Sale = namedtuple("Sale", "id seller ordered at")
 
@@ -158,6 +163,83 @@ def check_close(place, month, truth):
     must(paid == expected, f"{month}: {paid}, not {expected}")
 
 
+def paid_sale(key, seller, day):
+    at = f"2026-{day}T12:00:00Z"
+    return [event("order.created", key, at, channel_id="web", **terms(seller, AMOUNT)),
+            event("payment.collected", key, at, payment_id="p", amount=AMOUNT, currency="CNY")]
+
+
+def quota_of(payee, amount):
+    return {"kind": "target", "target_id": f"payee:{payee}",
+            "rows": [{"measure": "quota_net", "year": 2026, "months": [amount] * 12}]}
+
+
+def tier_reference():
+    """Each case has a person, a team and a contest with the same ID."""
+    quota = [{"from_ppm": 0, "rate_ppm": 10000}, {"from_ppm": 1000000, "rate_ppm": 30000}]
+    for level, start, rule in (
+            (3, "2026-05-01", {"window": "month", "quota": "quota_net",
+                               "rows": [{"bands": quota}]}),
+            (4, "2026-06-01", {"window": "year", "rows": [{"bands": TIERS}]})):
+        yield {"kind": "plan", "plan_id": f"level-{level}", "version": 1, "valid_from": start,
+               "rows": [{"level": level, "rate_ppm": 0}],
+               "components": [{"component_id": f"tiers-{level}", "on": "collected",
+                               "mode": "step_marginal", **rule}]}
+    for case, (level, period, _) in TIER_CASES.items():
+        yield {"kind": "team", "unit_id": case, "parent_id": "c-1", "fund_id": "p-1"}
+        yield {"kind": "person", "payee_id": case, "team_id": case, "level": level,
+               "valid_from": "2026-06-01" if level == 4 else "2026-05-01"}
+        yield {"kind": "contest", "contest_id": case, "unit_id": case, "entrants": "payees",
+               "measure": "commission", "period": "week" if "W" in period else "month",
+               "prizes": PRIZES}
+    yield {"kind": "person", "payee_id": "moved", "team_id": "t-1", "level": 1,
+           "valid_from": "2026-05-15"}
+    yield quota_of("quota", 1)
+
+
+def decided_ranks(place, contest, period):
+    with Redis(place.redis_url) as redis:
+        result = json.loads(redis.command("GET", f"{place.redis_prefix}contest:{contest}:{period}"))
+    return [(one["id"], one["score"]) for one in result.get("ranks", [])]
+
+
+def check_tiers(stage, place):
+    rules = ctl.write(stage, "tiers.json", list(tier_reference()))
+    tallyctl(place, "publish", str(rules), "--wait")
+    mistakes = {"weekly": "05-05", "moved": "05-20", "yearly": "07-01", "empty": "05-05"}
+    events = [one for case, day in mistakes.items() for one in paid_sale(f"x-{case}", case, day)]
+    for case in TIER_CASES:
+        events += paid_sale(case, case, "06-12" if case == "yearly" else "05-12")
+    # Orders in different partitions could overtake each other.
+    send(stage, place, events[:2 * len(mistakes)])
+    send(stage, place, events[2 * len(mistakes):] + paid_sale("x-refund", "refund", "05-05") + [
+        event("payment.refunded", "refund", "2026-06-02T12:00:00Z", payment_id="p",
+              refund_id="r", amount=AMOUNT, currency="CNY")])
+    send(stage, place, paid_sale("earlier", "late", "05-05") + [
+        event("order.voided", f"x-{case}", "2026-07-02T00:00:00Z", reason="mistake")
+        for case in (*mistakes, "refund")])
+    send(stage, place, [event("order.voided", "empty", "2026-07-02T00:00:00Z", reason="mistake")])
+    tallyctl(place, "publish", str(ctl.write(stage, "quota.json", [quota_of("quota", AMOUNT)])))
+    for month in ("2026-05", "2026-06"):
+        tallyctl(place, "period", "close", month)
+    for case, (_, period, percent) in TIER_CASES.items():
+        ranks = decided_ranks(place, case, period)
+        must(ranks == ([(case, AMOUNT * percent // 100)] if percent else []), f"{case}: {ranks}")
+
+
+def check_reversed_adjustment(stage, place):
+    adjustments = enumerate([("b", 500), ("a", 500), ("b", 70), ("b", -70)], 1)
+    path = stage.folder / "adjustments.json"
+    path.write_text("\n".join(json.dumps({
+        **event("adjustment.made", payee, f"2026-07-0{day}T12:00:00Z"), "id": f"j{day}",
+        "data": {"payee_id": payee, "adjustment_id": f"j{day}", "amount": amount,
+                 "currency": "CNY", "reason": "bonus"}}) for day, (payee, amount) in adjustments))
+    tallyctl(place, "send", str(path))
+    tallyctl(place, "period", "close", "2026-07")
+    ranks = decided_ranks(place, "east-commission", "2026-07")
+    must(ranks == [("b", 500), ("a", 500)], f"{ranks}")
+
+
 # contract: contests.ties
 def test():
     seed = int(os.environ.get("TALLY_SEED") or random.randrange(1 << 32))
@@ -188,6 +270,8 @@ def test():
             check_import_preview(stage, place)
             for month, truth in truths.items():
                 check_close(place, month, truth)
+            check_tiers(stage, place)
+            check_reversed_adjustment(stage, place)
 
 
 if __name__ == "__main__":

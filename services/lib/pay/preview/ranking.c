@@ -11,6 +11,8 @@
 
 #define ENTRANTS_PER_ROUND 1024
 
+enum recount_goal { FOR_UNITS, FOR_TIERS, FOR_TIES };
+
 struct competitor {
 	struct contest_entry entry; /* This comes first, for contest_entry_compare(). */
 	int64_t total, refunds;     /* These cover all units. */
@@ -128,7 +130,7 @@ static void add_team_members(struct recount_search *s, const struct str_list *pe
 	}
 }
 
-static struct recount_search search_of(struct competition *c, bool for_ties)
+static struct recount_search search_of(struct competition *c, enum recount_goal goal)
 {
 	const struct ending *ending = &c->round->ending;
 	bool teams = str_eq_c(c->round->kind, "team");
@@ -141,7 +143,7 @@ static struct recount_search search_of(struct competition *c, bool for_ties)
 			fiscal_period_first_day(ending->fiscal, ending->kind, ending->last_day),
 		.last_day = ending->last_day,
 		.last_ms = ending->last_ms,
-		.for_ties = for_ties,
+		.for_ties = goal == FOR_TIES,
 		.entrants = ID_MAP(struct recounted, &c->scratch),
 		.payees = ID_MAP(struct str, &c->scratch),
 		.arena = &c->scratch,
@@ -150,7 +152,7 @@ static struct recount_search search_of(struct competition *c, bool for_ties)
 	for (const struct competitor *one = c->items; one < c->items + c->count; one++) {
 		struct recounted *entrant;
 
-		if (!one->needs_recount)
+		if (!one->needs_recount && goal != FOR_TIERS)
 			continue;
 		entrant = id_map_get(&s.entrants, one->entry.id);
 		entrant->missing = one->total;
@@ -163,10 +165,12 @@ static struct recount_search search_of(struct competition *c, bool for_ties)
 	return s;
 }
 
-static struct rc run_search(struct recount_search *s)
+static struct rc run_search(struct recount_search *s, enum recount_goal goal)
 {
 	if (!s->entrants.count)
 		return OK;
+	if (goal == FOR_TIERS)
+		return recount_tiers(s);
 	if (s->ranked == RANKED_VISITS)
 		return recount_visits(s);
 	return s->ranked == MONEY_COMMISSION ? recount_commission(s) : recount_sales(s);
@@ -187,19 +191,19 @@ static struct rc check_records(const struct recount_search *s)
 }
 
 /* Until an upgrade has indexed the orders, none are found, and the aggregates decide. */
-static struct rc recount_and_sort(struct competition *c, bool for_ties)
+static struct rc recount_and_sort(struct competition *c, enum recount_goal goal)
 {
-	struct recount_search s = search_of(c, for_ties);
+	struct recount_search s = search_of(c, goal);
 
-	TRY(run_search(&s));
+	TRY(run_search(&s, goal));
 	TRY(check_records(&s));
 	for (struct competitor *one = c->items; one < c->items + c->count; one++) {
 		const struct recounted *result = id_map_find(&s.entrants, one->entry.id);
 
 		one->needs_recount = false;
-		if (result && result->found && !for_ties)
+		if (result && result->found && !s.for_ties)
 			one->entry.score = result->score;
-		if (result && result->reached_ms && for_ties) {
+		if (result && result->reached_ms && s.for_ties) {
 			one->entry.has_reached_ms = true;
 			one->entry.reached_ms = result->reached_ms;
 		}
@@ -219,7 +223,9 @@ static struct rc rank(struct competition *c, const struct str_list *ids,
 	struct competitor *all = c->items;
 
 	TRY(read_scores(c, ids));
-	TRY(recount_and_sort(c, false));
+	TRY(recount_and_sort(c, FOR_UNITS));
+	if (c->ranked == MONEY_COMMISSION && !contest->role.ptr)
+		TRY(recount_and_sort(c, FOR_TIERS));
 	while (out->listed < c->count && out->listed < CONTEST_MAX_RANKED &&
 	       all[out->listed].entry.score >= threshold)
 		out->listed++;
@@ -231,7 +237,7 @@ static struct rc rank(struct competition *c, const struct str_list *ids,
 			all[i].needs_recount =
 				!str_eq_c(contest->ties, "pooled") || end > out->listed;
 	}
-	TRY(recount_and_sort(c, true));
+	TRY(recount_and_sort(c, FOR_TIES));
 	out->all.items = arena_alloc(c->ranker->arena, c->count * sizeof(*out->all.items));
 	for (; out->all.count < c->count; out->all.count++)
 		out->all.items[out->all.count] = all[out->all.count].entry;

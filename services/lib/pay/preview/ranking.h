@@ -2,9 +2,9 @@
 /*
  * Ranks the entrants of contests, for closes, previews and standings alike.
  *
- * Scores come from the aggregates. Ties, and the results of people who have changed units, are
- * recounted from the records (recount.h). A close sends the ranking through Kafka, so a replay
- * does not repeat these reads.
+ * Scores come from the aggregates. Ties, tiered commission and the results of people who have
+ * changed units are recounted from the records (recount.h). A close sends the ranking through
+ * Kafka, so a replay does not repeat these reads.
  *
  * Results live in the arena, but a ranking borrows its IDs. Errors are those of record_reader.h.
  */

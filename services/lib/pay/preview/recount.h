@@ -38,8 +38,11 @@ struct recount_search {
 struct rc recount_sales(struct recount_search *);
 struct rc recount_visits(struct recount_search *);
 struct rc recount_commission(struct recount_search *);
+/* Rates commission again in date order. It sets `found` only for the entrants who need that, and
+ * for none if the reader skips archived orders, or if an interactive search is too large. */
+struct rc recount_tiers(struct recount_search *);
 
-/* ---- shared by those three --------------------------------------------------- */
+/* ---- shared by the recounts -------------------------------------------------- */
 
 struct scored_record {
 	struct payee_scopes owner;
@@ -58,9 +61,19 @@ struct str_list recount_monthly_keys(const struct recount_search *, enum key_fam
 struct rc recount_list_orders(const struct recount_search *, member_fn *, void *self);
 struct payee_scopes scopes_of_split(const struct order_split *);
 
+struct pay_sources {
+	struct id_map orders, activities; /* The items are entity IDs. */
+};
+/* Adds the sources of the payees' postings from `first_day` to the end of the period. */
+struct rc recount_list_pay_sources(const struct recount_search *, int32_t first_day,
+                                   struct pay_sources *);
+/* Counts the pay that no order or activity determines: manual adjustments and pay for scores. */
+struct rc recount_other_pay(struct recount_search *);
+
 /* These handle an id_map whose items are only IDs. Adding copies the ID, and returns false if it
  * was already present. */
 bool id_set_add(struct id_map *, struct str id);
+member_fn id_set_add_member;
 struct str_list id_set_list(const struct id_map *);
 
 #endif

@@ -19,7 +19,7 @@ struct posting {
 	struct scored_record record;
 };
 
-/* An order, an activity or a payee, with its postings in the period. */
+/* An order, an activity or a payee, with its postings in the period, sorted by time. */
 struct source {
 	struct str id;
 	struct posting *postings;
@@ -27,7 +27,7 @@ struct source {
 
 struct pay_search {
 	struct recount_search *search;
-	struct id_map orders, activities, others;
+	struct id_map orders, activities, repricings, others;
 };
 
 /* ---- postings ---------------------------------------------------------------- */
@@ -50,15 +50,18 @@ static struct scored_record record_at(const struct recount_search *s, struct str
 static void add_posting(const struct recount_search *s, struct id_map *sources, struct str id,
                         struct scored_record record)
 {
-	struct posting *posting;
+	struct posting *posting, **place;
 	struct source *source;
 
 	if (record.day < s->first_day || record.day > s->last_day)
 		return;
 	source = id_map_get(sources, arena_str(s->arena, id));
 	posting = arena_alloc(s->arena, sizeof(*posting));
-	*posting = (struct posting){ source->postings, record };
-	source->postings = posting;
+	place = &source->postings;
+	while (*place && (*place)->record.time_ms < record.time_ms)
+		place = &(*place)->next;
+	*posting = (struct posting){ *place, record };
+	*place = posting;
 }
 
 static void add_bonus(struct pay_search *p, struct str payee_id, const struct bonus_posted *bonus,
@@ -89,6 +92,8 @@ static void add_bonus(struct pay_search *p, struct str payee_id, const struct bo
 		add_posting(s, &p->activities, str_from(key, activity_entity.prefix.len), record);
 	} else if (bonus->order_id.ptr) {
 		add_posting(s, &p->orders, bonus->order_id, record);
+	} else if (str_eq_c(bonus->kind, "adjustment") && bonus->has_total) {
+		add_posting(s, &p->repricings, payee_id, record);
 	} else {
 		add_posting(s, &p->others, payee_id, record);
 	}
@@ -143,6 +148,22 @@ static void count_postings(struct recount_search *s, struct source *source,
 	}
 }
 
+/* An adjustment is corrected by posting its opposite, which reverses the nearest earlier one. */
+static void ignore_reversed_times(struct posting *postings)
+{
+	for (struct posting *one = postings; one; one = one->next) {
+		struct scored_record *reversal = &one->record, *mistake = NULL;
+
+		for (struct posting *other = postings; other; other = other->next)
+			if (other->record.value == -reversal->value &&
+			    other->record.time_ms <= reversal->time_ms &&
+			    other->record.time_ms > (mistake ? mistake->time_ms : 0))
+				mistake = &other->record;
+		if (mistake)
+			mistake->time_ms = reversal->time_ms = 0;
+	}
+}
+
 /* Counts the other postings in their payees' units at the time. If `timed` is set, they decide ties
  * unless they cancel out. */
 static void count_remaining(struct recount_search *s, const struct id_map *sources, bool timed)
@@ -152,6 +173,8 @@ static void count_remaining(struct recount_search *s, const struct id_map *sourc
 	for (unsigned i = 0; i < sources->count; i++) {
 		int64_t sum_minor = 0;
 
+		if (timed)
+			ignore_reversed_times(all[i].postings);
 		for (const struct posting *one = all[i].postings; one; one = one->next)
 			sum_minor += one->record.value;
 		for (struct posting *one = all[i].postings; one; one = one->next) {
@@ -270,17 +293,47 @@ static struct rc read_sources(const struct recount_search *s, const struct id_ma
 	return records_each_stored(s->reader, visitor, &ids);
 }
 
-static void add_order(void *self, struct str key, struct str id, struct str time,
-                      struct arena *scratch)
+static struct pay_search pay_search_of(struct recount_search *s)
 {
-	(void)key, (void)time, (void)scratch;
-	id_set_add(self, id);
+	struct id_map empty = ID_MAP(struct source, s->arena);
+
+	return (struct pay_search){ s, empty, empty, empty, empty };
+}
+
+static void add_ids(struct id_map *set, const struct id_map *sources)
+{
+	const struct source *all = sources->items;
+
+	for (unsigned i = 0; i < sources->count; i++)
+		id_map_get(set, all[i].id);
+}
+
+struct rc recount_list_pay_sources(const struct recount_search *s, int32_t first_day,
+                                   struct pay_sources *out)
+{
+	struct recount_search wider = *s;
+	struct pay_search p = pay_search_of(&wider);
+
+	wider.first_day = first_day;
+	TRY(read_postings(&p, KEY_LINES));
+	TRY(read_postings(&p, KEY_BONUSES));
+	add_ids(&out->orders, &p.orders);
+	add_ids(&out->activities, &p.activities);
+	return OK;
+}
+
+struct rc recount_other_pay(struct recount_search *s)
+{
+	struct pay_search p = pay_search_of(s);
+
+	TRY(read_postings(&p, KEY_BONUSES));
+	count_remaining(s, &p.others, false);
+	return OK;
 }
 
 struct rc recount_commission(struct recount_search *s)
 {
-	struct id_map empty = ID_MAP(struct source, s->arena);
-	struct pay_search p = { s, empty, empty, empty };
+	struct pay_search p = pay_search_of(s);
 	struct document_visitor orders = { &orders_worker, &order_entity, count_order, &p };
 	struct document_visitor activities = { &commissions_worker, &activity_entity,
 		                               count_activity, &p };
@@ -289,11 +342,12 @@ struct rc recount_commission(struct recount_search *s)
 	TRY(read_postings(&p, KEY_LINES));
 	TRY(read_postings(&p, KEY_BONUSES));
 	if (s->for_ties) /* A sale may have no line, for example if a mistake had reached a cap. */
-		TRY(recount_list_orders(s, add_order, &p.orders));
+		TRY(recount_list_orders(s, id_set_add_member, &p.orders));
 	TRY(read_sources(s, &p.orders, &orders));
 	TRY(read_sources(s, &p.activities, &activities));
 	count_remaining(s, &p.orders, false);
 	count_remaining(s, &p.activities, false);
+	count_remaining(s, &p.repricings, false);
 	count_remaining(s, &p.others, true);
 	/* Commission without lines, such as expired ones, counts in the latest unit. */
 	for (unsigned i = 0; !s->for_ties && i < s->entrants.count; i++)
