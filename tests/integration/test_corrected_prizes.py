@@ -156,6 +156,7 @@ def check_close(place, month, truth):
         expected[sale.seller] += VALUES["commission"]
     preview = ctl.answer(place, "period", "close", month, "--dry-run")
     closed = ctl.answer(place, "period", "close", month)
+    must("ranked by its aggregates" not in json.dumps(closed), f"{closed}")
     must(closed["digest"] == preview["digest"], f"{preview} became {closed}")
     with Redis(place.redis_url) as redis:
         paid = {one: int(redis.command("HGET", f"{place.redis_prefix}pay:{one}:{month}", "payable"))
@@ -203,6 +204,20 @@ def decided_ranks(place, contest, period):
     return [(one["id"], one["score"]) for one in result.get("ranks", [])]
 
 
+def check_missing_order(place):
+    """The close reports a contest only if an indexed order cannot be read."""
+    def is_reported():
+        preview = ctl.answer(place, "period", "close", "2026-05", "--dry-run")
+        return "contest weekly is ranked by its aggregates" in json.dumps(preview)
+
+    index = f"{place.redis_prefix}orders.day:2026-05-12"
+    with Redis(place.redis_url) as redis:
+        redis.command("ZADD", index, "1", "lost")
+        must(is_reported(), "the missing order was ignored")
+        redis.command("ZREM", index, "lost")
+        must(not is_reported(), "a complete recount was reported")
+
+
 def check_tiers(stage, place):
     rules = ctl.write(stage, "tiers.json", list(tier_reference()))
     tallyctl(place, "publish", str(rules), "--wait")
@@ -220,6 +235,7 @@ def check_tiers(stage, place):
         for case in (*mistakes, "refund")])
     send(stage, place, [event("order.voided", "empty", "2026-07-02T00:00:00Z", reason="mistake")])
     tallyctl(place, "publish", str(ctl.write(stage, "quota.json", [quota_of("quota", AMOUNT)])))
+    check_missing_order(place)
     for month in ("2026-05", "2026-06"):
         tallyctl(place, "period", "close", month)
     for case, (_, period, percent) in TIER_CASES.items():

@@ -89,16 +89,17 @@ static struct rc post_awards(struct close_preview *p, int32_t first_day, struct 
 	struct query q = query_on(p->request.reader, &p->memory);
 	struct awards *awards;
 
+	p->approximate_contests = ID_MAP(struct str, &p->memory);
 	if (all->contests.count && q.reader)
 		TRY(shards_check(&q, &scoreboard_worker, ALL_SHARDS));
 	if (!p->request.award_cache || (!all->contests.count && !all->has_pool))
-		return preview_decide_awards(p->workers, all, month);
+		return preview_decide_awards(p->workers, all, month, &p->approximate_contests);
 	TRY(award_cache_get(p->request.award_cache, &q, first_day, all->payees.count, &awards));
 	if (!awards->complete) {
 		struct rc rc;
 
 		p->recording = awards;
-		rc = preview_decide_awards(p->workers, all, month);
+		rc = preview_decide_awards(p->workers, all, month, &p->approximate_contests);
 		p->recording = NULL;
 		awards->complete = rc_ok(rc) && p->rejection == REASON_NONE;
 		return rc;

@@ -14,6 +14,7 @@
 #define TALLY_PAY_CLOSE_PREVIEW_H
 
 #include "common/adapters/redis/redis_reader.h"
+#include "common/base/id_map.h"
 #include "common/reference/closing.h"
 #include "events.h"
 #include "services/lib/pay/award_cache.h"
@@ -49,6 +50,7 @@ struct close_preview {
 	struct bonus_posted *bonuses;
 	unsigned bonus_count, bonus_capacity;
 	struct pay_scores scores; /* This includes the month's missing scores. */
+	struct id_map approximate_contests; /* These IDs are explained in struct ranker. */
 	struct close_participants participants;
 	struct preview *workers;
 

@@ -180,7 +180,7 @@ static struct rc compare_awards(const struct award_check *k)
 		reference_participants(&k->reference, k->closing->session->memory);
 	struct ending ending = { 0 };
 
-	TRY(preview_decide_awards(k->preview, &all, k->month));
+	TRY(preview_decide_awards(k->preview, &all, k->month, NULL));
 	while (ending_next(&k->reference, k->first_day, &ending))
 		for (uint32_t i = 0; i < all.contests.count; i++)
 			TRY(compare_prizes(k, all.contests.items[i], &ending));

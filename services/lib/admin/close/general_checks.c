@@ -237,6 +237,18 @@ static struct rc check_rules(struct closing *c, struct query *q)
 	return OK;
 }
 
+static void check_contests(struct closing *c)
+{
+	const struct str *ids = c->preview.approximate_contests.items;
+
+	for (unsigned i = 0; i < c->preview.approximate_contests.count; i++)
+		ADD_ISSUE(
+			c, CLOSE_INAPPLICABLE_RULE, ids[i], 0,
+			"contest %.*s is ranked by its aggregates, because some records could not "
+			"be recounted: finish any upgrade, or check the winners",
+			STR_ARG(ids[i]));
+}
+
 static struct rc check_all(struct closing *c, struct query *q)
 {
 	const struct close_participants *all = &c->preview.participants;
@@ -256,6 +268,7 @@ static struct rc check_all(struct closing *c, struct query *q)
 		TRY(check_debt(c, all->payees.items[i], q));
 		TRY(check_guarantees(c, all->payees.items[i], q));
 	}
+	check_contests(c);
 	return check_rules(c, q);
 }
 

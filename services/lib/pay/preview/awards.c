@@ -7,11 +7,11 @@
 #include "services/shared/fold.h"
 
 static struct rc submit_rankings(struct preview *preview, const struct close_participants *all,
-                                 struct str month, struct arena *arena)
+                                 struct str month, struct arena *arena, struct id_map *approximate)
 {
 	const struct preview_options *options = preview_options_of(preview);
 	struct reference ref = { options->store, options->pin, scoreboard_worker.logic_version };
-	struct ranker ranker = { { options->records, preview }, &ref, all, arena };
+	struct ranker ranker = { { options->records, preview }, &ref, all, arena, approximate };
 	struct contest_calls calls = { 0 };
 	int32_t day;
 
@@ -26,14 +26,14 @@ static struct rc submit_rankings(struct preview *preview, const struct close_par
 }
 
 struct rc preview_decide_awards(struct preview *preview, const struct close_participants *all,
-                                struct str month)
+                                struct str month, struct id_map *approximate)
 {
 	struct call pool = { .kind = STR("team"), .period = month, .run = PREVIEW_RUN - 1 };
 	struct arena arena;
 	struct rc rc;
 
 	arena_init(&arena, 4096);
-	rc = submit_rankings(preview, all, month, &arena);
+	rc = submit_rankings(preview, all, month, &arena, approximate);
 	arena_release(&arena);
 	TRY(rc);
 	for (uint32_t i = 0; all->has_pool && i < all->teams.count; i++) {
@@ -93,8 +93,8 @@ static struct rc decide_months(struct preview *before, struct preview *after,
 	const struct str *names = id_map_sort(&months->names, id_map_by_id);
 
 	for (unsigned i = 0; i < months->names.count; i++) {
-		TRY(preview_decide_awards(before, &all, names[i]));
-		TRY(preview_decide_awards(after, &all, names[i]));
+		TRY(preview_decide_awards(before, &all, names[i], NULL));
+		TRY(preview_decide_awards(after, &all, names[i], NULL));
 	}
 	return OK;
 }

@@ -6,15 +6,17 @@
 #ifndef TALLY_PAY_PREVIEW_AWARDS_H
 #define TALLY_PAY_PREVIEW_AWARDS_H
 
+#include "common/base/id_map.h"
 #include "common/reference/closing.h"
 #include "services/lib/pay/preview/preview.h"
 
 /* A contest keeps only the scores of the highest run, so this supersedes an interrupted close. */
 #define PREVIEW_RUN (INT64_C(1) << 52)
 
-/* Decides the contests and pools that end in the month. The preview must run tally-scoreboard. */
+/* Decides the contests and pools that end in the month. The preview must run tally-scoreboard.
+ * `approximate` is optional, as in struct ranker. */
 struct rc preview_decide_awards(struct preview *, const struct close_participants *,
-                                struct str month);
+                                struct str month, struct id_map *approximate);
 
 /* Adds tally-scoreboard to the options, if their store has a contest or pool. */
 void preview_include_awards(struct preview_options *);

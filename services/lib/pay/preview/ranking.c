@@ -200,6 +200,9 @@ static struct rc recount_and_sort(struct competition *c, enum recount_goal goal)
 	for (struct competitor *one = c->items; one < c->items + c->count; one++) {
 		const struct recounted *result = id_map_find(&s.entrants, one->entry.id);
 
+		/* Unlike the other measures, commission can arise without any record. */
+		if (result && !result->found && one->total && c->ranked != MONEY_COMMISSION)
+			s.lacks_records = true;
 		one->needs_recount = false;
 		if (result && result->found && !s.for_ties)
 			one->entry.score = result->score;
@@ -208,6 +211,8 @@ static struct rc recount_and_sort(struct competition *c, enum recount_goal goal)
 			one->entry.reached_ms = result->reached_ms;
 		}
 	}
+	if (s.lacks_records && c->ranker->approximate)
+		id_set_add(c->ranker->approximate, s.contest->contest_id);
 	arena_clear(&c->scratch);
 	qsort(c->items, c->count, sizeof(*c->items), contest_entry_compare);
 	return OK;

@@ -11,6 +11,7 @@
 #ifndef TALLY_PAY_RANKING_H
 #define TALLY_PAY_RANKING_H
 
+#include "common/base/id_map.h"
 #include "common/reference/closing.h"
 #include "services/lib/pay/preview/record_reader.h"
 #include "services/scoreboard/entrant.h"
@@ -20,6 +21,8 @@ struct ranker {
 	const struct reference *reference;
 	const struct close_participants *participants;
 	struct arena *arena;
+	/* If set, this receives the IDs of contests in which aggregates replaced a recount. */
+	struct id_map *approximate;
 };
 
 struct contest_ranking {

@@ -30,6 +30,7 @@ struct recount_search {
 	int32_t first_day, last_day;
 	int64_t last_ms;
 	bool for_ties;
+	bool lacks_records;     /* The search could not use all the records that it needed. */
 	struct id_map entrants; /* The items are of type struct recounted. */
 	struct id_map payees; /* The entrants' IDs, or those of everybody who was in their teams. */
 	struct arena *arena;

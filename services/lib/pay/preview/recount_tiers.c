@@ -285,6 +285,7 @@ struct rc recount_tiers(struct recount_search *s)
 	t.replay = pay_replay_new(s);
 	rc = replay_windows(&t);
 	pay_replay_free(t.replay);
+	s->lacks_records = !t.complete;
 	for (unsigned i = 0; i < s->entrants.count; i++)
 		entrants[i].found =
 			t.complete && (teams || id_map_find(&s->payees, entrants[i].id));
