@@ -19,8 +19,8 @@ struct mapping_choice {
 	struct draft_basis basis;    /* This is set if the request has no mapping. */
 	struct source_memory memory; /* What the source will remember of this import. */
 	struct recovered_answers recovered;
-	bool must_restart;           /* This attempt has changed `recovered`. */
-	bool has_new_answers;        /* The request has answers other than a confirmation. */
+	bool must_restart;    /* This attempt has changed `recovered`. */
+	bool has_new_answers; /* The request has answers other than a confirmation. */
 };
 
 /* Applies the request's options to its mapping, or else to a remembered or proposed one. The

@@ -49,7 +49,7 @@ struct close_preview {
 	/* The prizes, pools and target adjustments that the close would add to the month. */
 	struct bonus_posted *bonuses;
 	unsigned bonus_count, bonus_capacity;
-	struct pay_scores scores; /* This includes the month's missing scores. */
+	struct pay_scores scores;           /* This includes the month's missing scores. */
 	struct id_map approximate_contests; /* These IDs are explained in struct ranker. */
 	struct close_participants participants;
 	struct preview *workers;
