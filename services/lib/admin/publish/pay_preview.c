@@ -17,7 +17,8 @@
 struct comparison {
 	const struct reference_set *set;
 	int64_t orders_since_ms, first_changed_ms; /* INT64_MAX means that no order is affected. */
-	bool affects_close, affects_draws, changes_managers;
+	int64_t draws_since_ms;
+	bool affects_close, changes_managers;
 	struct reference_store *published, *proposed;
 	struct close_preview
 		recalculated; /* This closes no month, and is the base of the others. */
@@ -46,7 +47,9 @@ static void note_effect(struct comparison *s, const struct definition *d)
 		return;
 	if (affects_orders && d->from_ms < s->set->now_ms && d->from_ms < s->orders_since_ms)
 		s->orders_since_ms = d->from_ms;
-	s->affects_draws |= type == &draw_defined_type || type == &person_defined_type;
+	if ((type == &draw_defined_type || type == &person_defined_type) &&
+	    d->from_ms < s->draws_since_ms)
+		s->draws_since_ms = d->from_ms;
 	s->affects_close |= type == &target_defined_type || type == &contest_defined_type ||
 	                    type == &pool_defined_type || type == &scorecard_defined_type ||
 	                    type == &unit_defined_type;
@@ -66,6 +69,14 @@ static int32_t day_of(const struct reference_store *store, int64_t at_ms)
 	struct reference ref = { .store = store, .pin = reference_store_newest_end(store) };
 
 	return zone_day(reference_zone(&ref, at_ms), at_ms);
+}
+
+/* Payouts are previewed only up to the current month. */
+static bool affects_draws(const struct comparison *s)
+{
+	return s->draws_since_ms < s->set->now_ms ||
+	       day_of(s->published, s->draws_since_ms) <
+	               period_end(PERIOD_MONTH, day_of(s->published, s->set->now_ms));
 }
 
 static struct rc start(const struct reference_set *set, const struct reference_store *store,
@@ -99,6 +110,8 @@ static struct rc calculate(struct comparison *s, struct pay_preview *out)
 	char date[10];
 
 	TRY(reference_read(session, s->published));
+	if (s->orders_since_ms == INT64_MAX && !s->affects_close && !affects_draws(s))
+		return OK;
 	TRY(reference_read(session, s->proposed));
 	pay_preview_add_records(&s->set->document, s->proposed);
 	TRY(start(s->set, s->proposed, (struct preview_base){ 0 }, &s->recalculated));
@@ -127,13 +140,14 @@ struct pay_preview pay_preview_of(const struct reference_set *set)
 {
 	struct comparison s = { .set = set,
 		                .orders_since_ms = INT64_MAX,
-		                .first_changed_ms = INT64_MAX };
+		                .first_changed_ms = INT64_MAX,
+		                .draws_since_ms = INT64_MAX };
 	struct pay_preview result = { 0 };
 
 	for (unsigned i = 0; i < set->document.count; i++)
 		note_effect(&s, &set->document.definitions[i]);
 	if (catalog_newest_end(set->catalog) < 0 ||
-	    (s.orders_since_ms == INT64_MAX && !s.affects_close && !s.affects_draws))
+	    (s.orders_since_ms == INT64_MAX && !s.affects_close && s.draws_since_ms == INT64_MAX))
 		return result;
 	s.published = reference_store_new();
 	s.proposed = reference_store_new();
