@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+from datetime import date
 
 from rig import ROOT, program
 from rig.stage import Stage, main, must
@@ -18,7 +19,9 @@ def test() -> None:
         folder = os.path.dirname(program("tallyctl"))
         environment = {**place.environment(), "PATH": f"{folder}:{os.environ['PATH']}"}
         printed, compared = "", 0
-        for block in blocks_of((ROOT / "docs/guides/reference-data.md").read_text()):
+        page = (ROOT / "docs/guides/reference-data.md").read_text()
+        # The page's changes must lie in the future.
+        for block in blocks_of(page.replace("2027", str(date.today().year + 2))):
             write = WRITE.match(block.before)
             if write:
                 write_file(stage.folder, write[1], block.text)
