@@ -28,7 +28,8 @@ const amountColumn = (label, amount) =>
  * Earnings and debts need columns only if some payout does not simply follow the earnings.
  * @param {PayChange[]} [payouts]
  */
-const detailColumns = (payouts = []) => (payouts.some((row) => row.debt_change || row.earnings_change !== difference(row))
+const detailColumns = (payouts = []) => (payouts.some((row) =>
+	row.debt_change || row.earnings_change !== difference(row))
 	? [amountColumn("payEarningsChange", (row) => row.earnings_change ?? 0),
 		amountColumn("payDebtChange", (row) => row.debt_change ?? 0)] : []);
 
@@ -49,7 +50,8 @@ export const payNotes = (result) => [
 	(result.payouts ?? result.pay)?.length === 0 && !result.pay_error ? node("p", {}, word("payUnchanged")) : null,
 	result.recalculate_since ? node("p", { class: "notice" },
 		word("payRecalculate", f.date(result.recalculate_since))) : null,
-	result.payouts_error ? node("p", { class: "warn" }, word("payWithoutDraws", messageText(result.payouts_error))) : null,
+	result.payouts_error
+		? node("p", { class: "warn" }, word("payWithoutDraws", messageText(result.payouts_error))) : null,
 	result.pay_error ? node("p", { class: "warn" }, word("payUnknown", messageText(result.pay_error))) : null];
 
 teach({

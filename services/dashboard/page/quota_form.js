@@ -30,26 +30,15 @@ export async function quotaForm({ kind = "payee", id, quotas }, today) {
 	const selection = node("div", { class: "fields" },
 		field("quotaFormMeasure", select("measure", [...measures].map((measure) => [measure, measureName(measure)]))),
 		input("quotaFormYear", "year", { type: "number", required: "", value: today.slice(0, 4) }));
-	const [form, output] = publishForm(
-		[
-			selection, node("p", { class : "hint" }, word("quotaFormHint", f.unit())),
-			node("div", { class : "fields quota" },
-		             MONTHS.map((name, index) => input(
-						f.shortMonth(f.monthAway("2000-01", index)), name,
-						{ required : "", inputmode : "decimal" }))),
-			button(word("quotaFormCopy"), { name : "copy" },
-		               () => setMonths(MONTHS.map(() => form.elements.jan.value)))
-		],
-		(values) => [csvFile("quota", [ {
-					     target_id : `${kind}:${id}`,
-					     ...values,
-					     ...Object.fromEntries(MONTHS.map(
-						     (name) => [name, ungrouped(values[name])]))
-				     } ])],
-		({ measure, year, ...months }) => {
-			quotas.unshift(
-				{ measure, year : Number(year), months : Object.values(months) });
-		});
+	const [form, output] = publishForm([selection, node("p", { class: "hint" }, word("quotaFormHint", f.unit())),
+		node("div", { class: "fields quota" }, MONTHS.map((name, index) =>
+			input(f.shortMonth(f.monthAway("2000-01", index)), name, { required: "", inputmode: "decimal" }))),
+		button(word("quotaFormCopy"), { name: "copy" }, () => setMonths(MONTHS.map(() => form.elements.jan.value)))],
+	(values) => [csvFile("quota", [{ target_id: `${kind}:${id}`, ...values,
+		...Object.fromEntries(MONTHS.map((name) => [name, ungrouped(values[name])])) }])],
+	({ measure, year, ...months }) => {
+		quotas.unshift({ measure, year: Number(year), months: Object.values(months) });
+	});
 
 	/** @param {string[]} [values] */
 	function setMonths(values) {
