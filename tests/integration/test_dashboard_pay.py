@@ -123,8 +123,8 @@ def same(found, expected):
 def check_downloads(finance, seller, closed):
     same(download(seller, f"earnings/sam/{MONTH}/items", "component_id", "date", "reason",
                   "amount"),
-         ["adjustment '=Fair 50.00", f"base {MONTH}-05 100.00", "demos 45.00",
-          f"volume {MONTH}-05 100.00"])
+         [f"adjustment {TODAY.replace(day=1) - timedelta(1):%Y-%m-%d} '=Fair 50.00",
+          f"base {MONTH}-05 100.00", "demos 45.00", f"volume {MONTH}-05 100.00"])
     same(download(finance, f"earnings/gus/{MONTH}/items", "kind", "amount"),
          ["adjustment -30.00", "deferred 30.00", "draw 200.00"])
     same(download(finance, f"closes/{MONTH}/statements", "payee_id", "settled", "change", "closed"),
