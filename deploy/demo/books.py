@@ -143,7 +143,7 @@ class Comparison:
         return name.endswith(INSTANTS)
 
     def compare_commissions(self) -> None:
-        found: Counter = Counter()
+        lines: dict[tuple, list[dict]] = defaultdict(list)
         for record in kafka.read(self.place.brokers, self.place.topic("commissions")):
             event = json.loads(record.value or b"{}")
             data = event["data"]
@@ -151,9 +151,15 @@ class Comparison:
             if data.get("component_id") == TIER:  # it begins above what anybody has sold
                 self.expect("tiers", event["id"], data["amount"], 0)
                 continue
-            found[event["type"].removeprefix("commission."), data["order_id"], data["payee_id"],
-                  data["source_event_id"], data["basis"], data["rate_ppm"], data["amount"],
-                  data["plan_version"]] += 1
+            lines[event["type"].removeprefix("commission."), data["order_id"], data["payee_id"],
+                  data["source_event_id"], data["rate_ppm"], data["plan_version"]].append(data)
+        found: Counter = Counter()
+        for (*cause, rate, version), parts in lines.items():
+            # A refund has a line for each month whose payments it affects. The books have the sum.
+            by_month = len({one["earned_period"] for one in parts}) == len(parts)
+            for group in [parts] if by_month else [[one] for one in parts]:
+                found[(*cause, sum(one["basis"] for one in group), rate,
+                       sum(one["amount"] for one in group), version)] += 1
         self.same("commissions", found, self.books.commissions)
 
     def compare_refusals(self, topic: str) -> None:
