@@ -15,7 +15,7 @@ bool reference_store_has_awards(const struct reference_store *);
  * matches every contest. */
 bool reference_has_contest_on(const struct reference *, struct str measure, int64_t from_ms);
 
-/* The units in which any record that was ever published places a person. */
+/* All units to which a person has ever been assigned, including by replaced records. */
 struct unit_history {
 	struct str_list ids;
 	bool moved; /* If this is false, the person has always been in all of these units. */
