@@ -716,6 +716,21 @@ static void expect_error(struct topic *t, const char *text, const char *part)
 	expect_text(errors, part);
 }
 
+static void an_example_omits_a_level_with_only_an_override(void **state)
+{
+	struct topic t;
+
+	(void)state;
+	begin(&t);
+	publish(&t, BASE);
+	publish(&t, "plan_id,version,level,component,on,credit,rate\n"
+	            "p,1,8,own,booked,,2%\n"
+	            "p,1,9,override,booked,indirect,1%\n");
+	expect_text(buf_str(&t.changes), "level 8: a month with 100,000.00 booked pays 2,000.00");
+	assert_null(memmem(buf_str(&t.changes).ptr, t.changes.len, "level 9:", 8));
+	end(&t);
+}
+
 /* Pace alerts read the effective record, while quotas also search earlier ones. Both must agree. */
 static int64_t net_target(const struct topic *t, int64_t year)
 {
@@ -1043,6 +1058,7 @@ static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(a_table_is_refused_that_would_lose_something),
 	cmocka_unit_test(warnings_name_what_stays),
 	cmocka_unit_test(a_last_day_ends_for_good),
+	cmocka_unit_test(an_example_omits_a_level_with_only_an_override),
 	cmocka_unit_test(changes_are_told_by_name_and_in_money),
 };
 TESTING_MAIN(tests)

@@ -69,7 +69,8 @@ static void put_examples(const struct notes *t, const struct plan_defined *plan,
 	for (uint32_t i = 0; i < plan->rows.count && i < MAX_EXAMPLES; i++) {
 		const struct plan_defined_row *row = &plan->rows.items[i];
 
-		if (!plan_month_pays(plan, row, on, amount_minor, &pays_minor))
+		/* A level that is paid for something else, such as its team's sales, is omitted. */
+		if (!plan_month_pays(plan, row, on, amount_minor, &pays_minor) || !pays_minor)
 			continue;
 		message_append(t->out,
 		               "level %" PRId64 "%s%.*s: a month with %.*s %.*s pays %.*s\n",
