@@ -53,6 +53,9 @@ def check_publish(stage, place):
     expect(preview(person("ann", 2)), ([("ann", MONTH, CURRENT, 1000_00)], ctl.DAY))
     text = tallyctl(place, "publish", str(stage.folder / "new.json"), "--dry-run").stderr
     must("ann 2026-03 3,500.00 1,000.00 -2,500.00" in " ".join(text.split()), text)
+    expect(preview(person("ann", 2, valid_from="2026-03-01"))[1], ctl.DAY)
+    text = tallyctl(place, "publish", str(stage.folder / "new.json"), "--dry-run").stderr
+    expect([rest.split()[0] for rest in text.split("--since")[1:]], ["2026-03-01"] * 2)
 
 
 def check_old_open_month(stage, place):

@@ -589,7 +589,7 @@ static void warns_of_the_past_but_not_of_the_same(void **state)
 	/* From when on is said where it is known. */
 	expect("[{\"kind\":\"person\",\"payee_id\":\"P1\",\"team_id\":\"T1\",\"level\":1,"
 	       "\"name\":\"P\",\"valid_from\":\"2026-05-01\"}]",
-	       "", PAST("1 record starts", " --since 2026-04-30T16:00:00.000Z"));
+	       "", PAST("1 record starts", " --since 2026-05-01"));
 }
 
 #define P1 "{\"kind\":\"person\",\"payee_id\":\"P1\",\"team_id\":\"T1\",\"level\":1}"

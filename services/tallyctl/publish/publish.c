@@ -38,8 +38,7 @@ static void print_pay(const struct pay_preview *pay, struct arena *arena)
 		buf_printf(&text,
 		           "to get these amounts, publish and then run tallyctl recalculate "
 		           "--since %.*s%s --yes\n",
-		           STR_ARG(pay->recalculate_since),
-		           pay->recalculate_units ? " --units" : "");
+		           STR_ARG(pay->suggested_since), pay->recalculate_units ? " --units" : "");
 	if (pay->error.ptr)
 		buf_printf(&text, "pay was not previewed: %.*s\n", STR_ARG(pay->error));
 	print_changes(buf_str(&text), arena);

@@ -677,6 +677,12 @@ static struct past find_past(const struct catalog *catalog, const struct documen
 	return past;
 }
 
+int64_t catalog_backdated_since(const struct catalog *catalog, const struct document *document,
+                                int64_t now_ms)
+{
+	return find_past(catalog, document, now_ms, PAST_FROZEN).since_ms;
+}
+
 static void say_past(const struct past *past, const char *then, struct findings *f)
 {
 	if (past->count)
@@ -694,7 +700,7 @@ static void warn_of_past(const struct catalog *catalog, const struct document *d
 	int length = 0;
 
 	if (past.since_ms != SINCE_EVER)
-		length = (int)timestamp_format(past.since_ms, since);
+		length = (int)zone_history_when(&document->zones, past.since_ms, since);
 	message_format(then, sizeof(then),
 	               "existing orders keep their frozen values until tallyctl recalculate%s%.*s",
 	               length ? " --since " : "", length, since);

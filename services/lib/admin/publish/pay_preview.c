@@ -96,6 +96,19 @@ static struct rc start(const struct reference_set *set, const struct reference_s
 	return close_preview_start(&request, out);
 }
 
+/* The start that the warning about backdated records names is used if it covers every order. */
+static struct str suggested_since(const struct comparison *s, struct str first_order_date)
+{
+	const struct reference_set *set = s->set;
+	int64_t since_ms = catalog_backdated_since(set->catalog, &set->document, set->now_ms);
+	char text[24];
+
+	if (since_ms == SINCE_EVER || since_ms > s->first_changed_ms)
+		return first_order_date;
+	return arena_str(set->session->memory,
+	                 str_of(text, zone_history_when(&set->document.zones, since_ms, text)));
+}
+
 static struct rc calculate(struct comparison *s, struct pay_preview *out)
 {
 	struct session *session = s->set->session;
@@ -131,6 +144,7 @@ static struct rc calculate(struct comparison *s, struct pay_preview *out)
 	if (s->first_changed_ms != INT64_MAX) {
 		date_format(day_of(s->proposed, s->first_changed_ms), date);
 		out->recalculate_since = arena_str(session->memory, str_of(date, sizeof(date)));
+		out->suggested_since = suggested_since(s, out->recalculate_since);
 		out->recalculate_units = s->changes_managers;
 	}
 	return OK;
