@@ -69,6 +69,7 @@ def must_close_as_previewed(place: Place, month: str, paid: dict, warnings: set)
          f"{issued}")
     must({(one["kind"], one["subject"], one["amount"]) for one in closed["warnings"]} == warnings,
          f"{closed}")
+    must(not any("informational" in one for one in closed["warnings"]), f"{closed}")
 
 
 def check_awards_in_previews(stage: Stage, place: Place) -> None:

@@ -143,6 +143,16 @@ def check_first_close(stage):
         check_reused_event_ids(place)
 
 
+def check_late_sale_after_go_live(place):
+    tallyctl(place, *CLOSE)
+    ctl.send(place, sale("late", "ann", 300_00))
+    april = ("period", "close", "2026-04", "--dry-run")
+    expect({one.get("informational") for one in ctl.answer(place, *april)["warnings"]
+            if one["kind"] == "earlier_period"}, {True})
+    text = tallyctl(place, *april).stdout
+    must("earlier months" not in text, text)
+
+
 def check_go_live_under_old_rules(stage):
     place, fleet = install(stage, [
         *company(payable_from=MONTH), person("dealer", 2), person("ann", 1), person("bob", 1),
@@ -164,6 +174,7 @@ def check_go_live_under_old_rules(stage):
             ("later_correction", "ann", 100_00), ("later_correction", "bob", -100_00)])
         expect(warnings(ctl.answer(place, "period", "close", "2026-02", "--dry-run")),
                [("before_go_live", "2026-02", 2000_00)])
+        check_late_sale_after_go_live(place)
 
 
 def check_wrong_reference_data(stage):

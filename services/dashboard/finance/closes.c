@@ -15,6 +15,8 @@ static void put_issues(struct json *j, const char *name, const struct close_issu
 		json_put_text(j, "kind", close_issue_names[issue->kind]);
 		json_put_str(j, "subject", issue->subject);
 		json_put_str(j, "message", issue->message);
+		if (issue->informational)
+			json_put_bool(j, "informational", true);
 		if (issue->has_amount) {
 			json_put_i64(j, "amount", issue->amount_minor);
 			json_put_str(j, "currency", issue->currency);

@@ -197,6 +197,7 @@ schemas:
       kind: string | The kind of issue, such as `missing_target`, as listed in the payroll guide.
       subject: string | The payee, team, order, currency or month concerned.
       message: string | A description in English.
+      informational?: boolean | If true, the issue needs no action.
       amount?: Money | The amount concerned.
       currency?: string | The currency of the amount.
   CloseStatement:

@@ -16,7 +16,7 @@ import { teach, word } from "./words.js";
 const MAX_ISSUES = 50; // This many issues of each kind are listed, the largest first.
 const MAX_STATEMENTS = 2000;
 
-const issuesOf = (result) => [...result.unpaid, ...result.warnings];
+const issuesOf = (result) => [...result.unpaid, ...result.warnings].filter((issue) => !issue.informational);
 const notice = (...text) => node("p", { class: "notice" }, text);
 
 const issueLink = ({ kind, subject, message }) => (kind === "skipped_period"

@@ -16,16 +16,18 @@
 static void print_issues(const struct invocation *invocation, const char *heading,
                          const struct close_issues *issues)
 {
-	unsigned shown[CLOSE_ISSUE_KINDS] = { 0 }, omitted = 0;
+	unsigned shown[CLOSE_ISSUE_KINDS] = { 0 }, listed = 0, omitted = 0;
 	struct buf *out = invocation->out;
 
-	if (issues->count)
-		buf_printf(out, "%s %s:\n", heading, invocation->words[0]);
 	for (unsigned i = 0; i < issues->count; i++) {
 		const struct close_issue *issue = &issues->items[i];
 		struct str amount =
 			amount_text(invocation->memory, issue->amount_minor, issue->currency);
 
+		if (issue->informational)
+			continue;
+		if (listed++ == 0)
+			buf_printf(out, "%s %s:\n", heading, invocation->words[0]);
 		if (shown[issue->kind]++ >= MAX_SHOWN_PER_KIND) {
 			omitted++;
 			continue;
@@ -125,6 +127,8 @@ static void put_issues(struct json *j, const char *name, const struct close_issu
 		if (warning)
 			json_put_str(j, "subject", issue->subject);
 		json_put_str(j, warning ? "message" : "words", issue->message);
+		if (issue->informational)
+			json_put_bool(j, "informational", true);
 		if (issue->has_amount) {
 			json_put_i64(j, "amount", issue->amount_minor);
 			json_put_str(j, "currency", issue->currency);

@@ -64,6 +64,7 @@ struct close_issue {
 	enum close_issue_kind kind;
 	struct str subject; /* The payee, team, order or month concerned. */
 	struct str message;
+	bool informational; /* The issue needs no action, so only JSON output lists it. */
 	bool has_amount;
 	int64_t amount_minor;
 	struct str currency;

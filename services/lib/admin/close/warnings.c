@@ -86,9 +86,19 @@ static void check_draw(struct closing *c, const struct reference *ref, struct st
 
 /* ---- other months ------------------------------------------------------------ */
 
+/* Late sales and corrections are routine. They need a check only if another system may have paid
+ * them, which is ruled out from the go-live month onwards. */
+static bool may_be_history(const struct closing *c, struct str month)
+{
+	int32_t day, payable_day = reference_payable_day(&c->snapshot->reference);
+
+	return payable_day == INT32_MIN || !month_parse(month, &day) || day < payable_day;
+}
+
 static void check_earlier_periods(struct closing *c, const struct statement_issued *statement)
 {
 	struct str earliest = c->month;
+	struct close_issue *issue;
 	int64_t total_minor = 0;
 
 	for (uint32_t i = 0; i < statement->lines.count; i++) {
@@ -99,10 +109,14 @@ static void check_earlier_periods(struct closing *c, const struct statement_issu
 		if (str_cmp(line->earned_period, earliest) < 0)
 			earliest = line->earned_period;
 	}
-	if (total_minor)
-		ADD_ISSUE(c, CLOSE_EARLIER_PERIOD, statement->payee_id, total_minor,
-		          "on the statement of %s was earned in earlier months, from %.*s",
-		          closing_label(c, STR("payee"), statement->payee_id), STR_ARG(earliest));
+	if (!total_minor)
+		return;
+	issue = closing_add_issue(c, CLOSE_EARLIER_PERIOD, statement->payee_id, total_minor);
+	issue->informational = !may_be_history(c, earliest);
+	issue->message = message_printf(
+		c->session->memory,
+		"on the statement of %s was earned in earlier months, from %.*s",
+		closing_label(c, STR("payee"), statement->payee_id), STR_ARG(earliest));
 }
 
 static void check_unreached(struct closing *c, const struct statement_issued *statement)
