@@ -3,7 +3,7 @@
 
 #include "common/domain/payee.h"
 #include "services/commissions/component.h"
-#include "services/lib/pay/pay_scores.h"
+#include "services/lib/pay/preview/pay_scores.h"
 #include "services/shared/aggregate_table.h"
 
 static bool covers_company(const struct web_pass *grant)

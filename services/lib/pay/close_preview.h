@@ -18,7 +18,7 @@
 #include "common/reference/closing.h"
 #include "events.h"
 #include "services/lib/pay/award_cache.h"
-#include "services/lib/pay/pay_scores.h"
+#include "services/lib/pay/preview/pay_scores.h"
 
 struct close_preview_request {
 	struct reference reference;

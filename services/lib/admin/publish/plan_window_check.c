@@ -5,7 +5,7 @@
 #include "services/commissions/quota.h"
 #include "services/lib/admin/publish/plan_check.h"
 #include "services/lib/admin/publish/target_merge.h"
-#include "services/lib/pay/pay_scores.h"
+#include "services/lib/pay/preview/pay_scores.h"
 
 static uint64_t factor_digest(const struct plan_defined_component *component)
 {

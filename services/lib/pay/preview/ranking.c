@@ -11,7 +11,7 @@
 
 #define ENTRANTS_PER_ROUND 1024
 
-enum recount_goal { FOR_UNITS, FOR_TIERS, FOR_TIES };
+enum recount_goal { FOR_UNITS, FOR_TIERS, FOR_DUE_SCORES, FOR_TIES };
 
 struct competitor {
 	struct contest_entry entry; /* This comes first, for contest_entry_compare(). */
@@ -152,11 +152,12 @@ static struct recount_search search_of(struct competition *c, enum recount_goal 
 	for (const struct competitor *one = c->items; one < c->items + c->count; one++) {
 		struct recounted *entrant;
 
-		if (!one->needs_recount && goal != FOR_TIERS)
+		if (!one->needs_recount && goal != FOR_TIERS && goal != FOR_DUE_SCORES)
 			continue;
 		entrant = id_map_get(&s.entrants, one->entry.id);
 		entrant->missing = one->total;
 		entrant->missing_refunds = one->refunds;
+		entrant->score = goal == FOR_DUE_SCORES ? one->entry.score : 0;
 		if (!teams)
 			id_set_add(&s.payees, one->entry.id);
 	}
@@ -171,6 +172,8 @@ static struct rc run_search(struct recount_search *s, enum recount_goal goal)
 		return OK;
 	if (goal == FOR_TIERS)
 		return recount_tiers(s);
+	if (goal == FOR_DUE_SCORES)
+		return recount_due_scores(s);
 	if (s->ranked == RANKED_VISITS)
 		return recount_visits(s);
 	return s->ranked == MONEY_COMMISSION ? recount_commission(s) : recount_sales(s);
@@ -229,8 +232,12 @@ static struct rc rank(struct competition *c, const struct str_list *ids,
 
 	TRY(read_scores(c, ids));
 	TRY(recount_and_sort(c, FOR_UNITS));
-	if (c->ranked == MONEY_COMMISSION && !contest->role.ptr)
+	if (c->ranked == MONEY_COMMISSION && !contest->role.ptr) {
 		TRY(recount_and_sort(c, FOR_TIERS));
+		if (reference_plans_use(c->ranker->reference, USE_OWN_SCORE | USE_TEAM_SCORE,
+		                        str_of(NULL, 0)))
+			TRY(recount_and_sort(c, FOR_DUE_SCORES));
+	}
 	while (out->listed < c->count && out->listed < CONTEST_MAX_RANKED &&
 	       all[out->listed].entry.score >= threshold)
 		out->listed++;

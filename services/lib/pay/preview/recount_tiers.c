@@ -7,6 +7,7 @@
  * and collects the records of their windows for pay_replay.h.
  */
 #include "common/base/timestamp.h"
+#include "common/reference/employment.h"
 #include "common/reference/pay_rules.h"
 #include "services/commissions/paying.h"
 #include "services/commissions/window_parts.h"
@@ -72,14 +73,17 @@ static void skip_pool(void *self, const struct pool_defined *pool)
 	(void)self, (void)pool;
 }
 
-/* The close posts the effect of a corrected target only after it has decided the contests. */
-static bool target_has_changed(const struct reference *ref, struct str payee_id, int32_t month,
-                               const struct totals_window *window)
+/* The close posts the effect of a corrected target or last day only after it decides contests. */
+static bool close_may_reprice(const struct reference *ref, struct str payee_id, int32_t month,
+                              const struct totals_window *window)
 {
 	const struct plan_defined *plan;
 	const struct plan_defined_component *component = window_component(ref, window, &plan);
 	struct quota quota;
 
+	if (component && component->requirement.ptr &&
+	    (window->forfeited_minor || !employed_at_month_end(ref, payee_id, month)))
+		return true;
 	if (!component || !window->has_target_minor)
 		return false;
 	quota = quota_for(ref, payee_id, component, month);
@@ -110,7 +114,7 @@ static void inspect_totals(void *self, struct str id, const void *record, struct
 	for (uint32_t i = 0; i < totals->windows.count; i++) {
 		const struct totals_window *window = &totals->windows.items[i];
 
-		affected |= target_has_changed(s->reference, payee_id, month, window);
+		affected |= close_may_reprice(s->reference, payee_id, month, window);
 		for (uint32_t k = 0; k < window->slices.count; k++)
 			affected |= window->slices.items[k].dated_day > s->last_day;
 	}

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "services/lib/pay/pay_scores.h"
+#include "services/lib/pay/preview/pay_scores.h"
 
 #include "common/domain/kpi.h"
 #include "common/domain/payee.h"

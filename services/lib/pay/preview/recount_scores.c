@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Counts the pay for scores that is due on a contest's last day. The close posts that pay only
+ * after it has decided the contests, so neither the aggregates nor the postings include it yet.
+ */
+#include "common/domain/money.h"
+#include "services/commissions/paying.h"
+#include "services/lib/pay/preview/pay_scores.h"
+#include "services/lib/pay/preview/recount.h"
+
+static void note_scored(void *scored, struct str id, const void *totals, struct arena *scratch)
+{
+	(void)scratch;
+	if (((const struct totals *)totals)->scored)
+		id_set_add(scored, id);
+}
+
+static int64_t component_pay(const struct score_component *score, int64_t value)
+{
+	struct part part = { .component = score->component,
+		             .row = &score->component->rows.items[score->row],
+		             .total = money_min(money_max(value, 0), LIMIT_AMOUNT) };
+
+	return money_min(parts_calculate(&part, 1).amount_minor, LIMIT_AMOUNT);
+}
+
+static void count_entry(struct recount_search *s, const struct close *entry, int32_t month)
+{
+	struct score_components due = scores_due(s->reference, entry->payee_id, month);
+	const struct units *units = &due.terms.units;
+	struct scored_record record = {
+		.owner = { entry->payee_id, units->team_id, units->city_id, units->region_id },
+		.day = s->last_day,
+	};
+
+	for (unsigned i = 0; i < due.count; i++)
+		for (uint32_t k = 0; k < entry->scores.count; k++) {
+			const struct close_score *score = &entry->scores.items[k];
+
+			if (str_eq(score->component_id, due.items[i].component->component_id))
+				record.value += component_pay(&due.items[i], score->value);
+		}
+	recount_add(s, record);
+}
+
+struct rc recount_due_scores(struct recount_search *s)
+{
+	int32_t month = period_first_day(PERIOD_MONTH, s->last_day);
+	struct pay_scores_request request = { s->reference, id_set_list(&s->payees), month,
+		                              s->last_ms, s->reader->changes };
+	struct id_map scored = ID_MAP(struct str, s->arena), ids = scored;
+	struct document_visitor totals = { &commissions_worker, &totals_entity, note_scored,
+		                           &scored };
+	struct query q = query_on(s->reader->stored.reader, s->arena);
+	struct pay_scores scores;
+	struct str_list list;
+
+	if (period_end(PERIOD_MONTH, month) != s->last_day + 1)
+		return OK;
+	TRY(pay_scores_read(&q, &request, &scores));
+	for (const struct close *one = scores.entries; one < scores.entries + s->payees.count;
+	     one++)
+		if (one->scores.count)
+			id_set_add(&ids, month_id(s->arena, one->payee_id, one->period));
+	if (!ids.count)
+		return OK;
+	list = id_set_list(&ids);
+	records_each_changed(s->reader, &totals);
+	TRY(records_each_stored(s->reader, &totals, &list));
+	for (const struct close *one = scores.entries; one < scores.entries + s->payees.count;
+	     one++)
+		if (one->scores.count &&
+		    !id_map_find(&scored, month_id(s->arena, one->payee_id, one->period)))
+			count_entry(s, one, month);
+	return OK;
+}
