@@ -6,15 +6,22 @@ from __future__ import annotations
 import json
 import re
 import subprocess
+import sys
+from dataclasses import replace
+from pathlib import Path
 from random import Random
 
 import ctl
-from imports import pay_change, run_scenarios, section
-from rig import program
+from imports import Importer, pay_change, run_scenarios, section
+from rig import kafka, program
 from rig.redis import Redis
 from rig.stage import main, must
 from rig.workers import tallyctl
 
+sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "faults")]
+from kafka_proxy import END_TXN, PRODUCE, KafkaProxy  # noqa: E402
+
+UNKNOWN_SERVER_ERROR = (-1).to_bytes(2, signed=True)
 ORDERS = "order_id,time,payee_id,amount,paid_at"
 PAYMENTS, REFUNDS = "payment_id,order_id,time,amount", "refund_id,order_id,time,amount"
 CREDITS = "credit_id,order_id,time,amount"
@@ -329,6 +336,28 @@ def imports_scheduled_together_all_finish(im):
     must(all(ctl.order(im.place, name)["amount"] == 1000 for name in processes), "wrong amounts")
 
 
+class FailingCommit(KafkaProxy):
+    """Reports an unknown error for the first commit of an import, which the broker completes."""
+
+    has_events = has_failed = False
+
+    def respond(self, request, response):
+        self.has_events |= request.api_key == PRODUCE and b"orders" in request.frame
+        if request.api_key != END_TXN or not self.has_events or self.has_failed:
+            return response
+        self.has_failed = True
+        return response[:-2] + UNKNOWN_SERVER_ERROR
+
+
+def any_failed_transaction_is_retried(im):
+    with FailingCommit(im.place.brokers) as proxy:
+        result = Importer(im, replace(im.place, brokers=proxy.address)).run(
+            None, "--yes", data=f"{SALES}retried,2020-11-03,Ana,10,")
+    must(result["reconciled"] and "waiting for another import" in result["stderr"], f"{result}")
+    keys = [record.key for record in kafka.read(im.place.brokers, im.place.topic("orders"))]
+    must(keys.count("retried") == 1, "the order was not sent exactly once")
+
+
 def simultaneous_imports_do_not_mix(im):
     processes = []
     for seller in ("Bo", "Cy"):
@@ -379,6 +408,7 @@ def test():
         activities_are_corrected,
         simultaneous_imports_do_not_mix,
         imports_scheduled_together_all_finish,
+        any_failed_transaction_is_retried,
         a_corrected_export_gives_the_right_first_payroll,
     ))
 

@@ -19,16 +19,36 @@ struct sender {
 
 /* ---- sending ---- */
 
+/* A broker can answer a fenced producer with any error, so every failed transaction counts as an
+ * interruption while the cluster responds. The transaction may have been committed, but the next
+ * attempt's fence settles it before the files are compared again. */
+static struct rc check_transaction(struct session *session, struct rc rc)
+{
+	unsigned brokers;
+
+	if (rc.code != RC_UNAVAILABLE)
+		return rc;
+	TRY(kafka_cluster_brokers(session->cluster, &brokers));
+	return rc_within((struct rc){ RC_TRY_AGAIN },
+	                 "another import may have interrupted this one");
+}
+
+static struct rc commit(struct session *session)
+{
+	return check_transaction(session, kafka_broadcast_commit(session->broadcast));
+}
+
 struct rc import_fence(struct import_context *context)
 {
 	TRY(session_lock(context->session, TRANSACTION_NAME, TRANSACTION_MS));
-	return kafka_broadcast_commit(context->session->broadcast);
+	return commit(context->session);
 }
 
 static struct rc send_batch(void *self, enum record_kind kind, struct diff *diffs, unsigned count)
 {
 	const struct sender *sender = self;
 	struct baseline *baseline = sender->baseline;
+	struct session *session = baseline->context->session;
 	struct header headers[4] = { { STR("content-type"), STR("application/cloudevents+json") },
 		                     { STR(IMPORT_HEADER), sender->run_header } };
 	const struct fleet *fleet = &baseline->destinations[kind].fleet;
@@ -41,7 +61,7 @@ static struct rc send_batch(void *self, enum record_kind kind, struct diff *diff
 	headers[common_headers] =
 		(struct header){ STR(IMPORT_MEMORY_HEADER), sender->memory_header };
 	message.header_count = common_headers + (sender->memory_header.len > 0);
-	TRY(session_begin(baseline->context->session, TRANSACTION_NAME, false, TRANSACTION_MS));
+	TRY(session_begin(session, TRANSACTION_NAME, false, TRANSACTION_MS));
 	for (const struct diff *diff = diffs; diff < diffs + count; diff++) {
 		if (diff->record->invalid)
 			continue;
@@ -49,12 +69,13 @@ static struct rc send_batch(void *self, enum record_kind kind, struct diff *diff
 			message.key = event->key;
 			message.value = event->value;
 			message.partition = hash_partition(event->key, fleet->partitions);
-			TRY(kafka_broadcast_send(baseline->context->session->broadcast, &message));
+			TRY(check_transaction(session,
+			                      kafka_broadcast_send(session->broadcast, &message)));
 			message.header_count = common_headers;
 		}
 		sent += diff->event_count;
 	}
-	TRY(kafka_broadcast_commit(baseline->context->session->broadcast));
+	TRY(commit(session));
 	*sender->sent += sent;
 	return OK;
 }
