@@ -195,6 +195,24 @@ def omitted_answers_do_not_change_the_orders_of_an_earlier_release(im):
         im.applies(None, change, data=renumbered)
 
 
+def the_review_decides_about_orders_with_unknown_columns(im):
+    store_with_header(im, "/import", "u1", desk=70)
+    data = table(f"{H},Item,Amount,Thing,Ours", f"u1,{BO},lamp,100,desk,70")
+    must(in_terminal(im, data, typed=b"\nq\n").returncode == 65, "no decision was needed")
+    done = in_terminal(im, data, "--answer", "column.amount=Ours,column.product_id=Thing",
+                       typed=b"y\n")
+    must(not done.returncode, f"the original columns need a decision: {done}")
+    for answer, change in (("update", {"Bo": 3}), ("keep", {})):
+        in_terminal(im, data, "--save-mapping", f"{answer}.ini", typed=f"{answer}\ny\n".encode())
+        previews(im, (im.folder / f"{answer}.ini").read_text(), change, data=data)
+    data = table(data, f"u2,{BO},lamp,20,desk,10")
+    im.applies((im.folder / "keep.ini").read_text(), {"Bo": 2}, data=data)
+    result = im.applies(None, {"Bo": 1}, data=data.replace(",20,", ",30,"))
+    must("kept: 1, such as u1" in result["stderr"], f"{result}")
+    im.run(None, "--answer", "stored=maybe", status=65, data=data)
+    im.applies(None, {"Bo": 2}, "--answer", "stored=update", data=data)
+
+
 def the_audit_trail_supplies_omitted_answers(im):
     store_with_header(im, "/import", "r0", "--yes", desk=50)
     store_with_header(im, "/import", "r1", "--answer 'column.amount=Our Part,column.paid_at='",
@@ -252,6 +270,7 @@ def test():
         unchanged_rows_keep_the_orders_of_an_earlier_release,
         a_later_import_reuses_the_answers,
         omitted_answers_do_not_change_the_orders_of_an_earlier_release,
+        the_review_decides_about_orders_with_unknown_columns,
         the_audit_trail_supplies_omitted_answers,
         a_source_remembers_its_review_and_its_mapping,
         a_gift_card_holder_is_a_sale_unless_it_was_stored_as_a_card,

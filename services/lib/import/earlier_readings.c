@@ -6,6 +6,7 @@
 #include "services/lib/import/infer/question.h"
 #include "services/lib/import/infer/superseded.h"
 #include "services/lib/import/mapping/builtin.h"
+#include "services/lib/import/stored_choice.h"
 #include "services/lib/import/vocabulary/words.h"
 
 #define MAX_READINGS 128
@@ -210,7 +211,7 @@ static struct rc try_recorded_answers(const struct mapping_choice *choice,
 
 bool earlier_readings_restart(struct mapping_choice *choice, struct rc outcome)
 {
-	if (outcome.code != RC_DATA || !choice->recovered.recorded.len)
+	if (outcome.code != RC_DATA || choice->needs_decision || !choice->recovered.recorded.len)
 		return choice->must_restart;
 	/* Release 0.5.0 did not apply the recorded answers, so they must not stop an import. */
 	choice->recovered.recorded = STR("");
@@ -287,24 +288,33 @@ static struct rc try_other_answers(const struct mapping_choice *choice,
 /* ---- all readings ---- */
 
 static struct rc try_proposals(struct mapping_choice *choice, struct unchanged_rows *rows,
-                               struct arena *scratch)
+                               struct import_proposal *proposal, struct arena *scratch)
 {
 	struct profile profile;
 
 	TRY(profile_read(choice->basis.request, scratch, &profile));
 	TRY(recover_answers(choice, &profile, rows->baseline));
 	TRY(try_recorded_answers(choice, &profile, rows));
+	/* A vendor format had no columns to choose, so it raises no question. */
 	if (rows->baseline->input->mapping->source.len)
-		return OK;
+		return answer_given(choice->basis.request, STR("stored")).len
+		               ? stored_choice_apply(choice, rows, proposal)
+		               : OK;
 	if (rows->predates_headers && !choice->has_new_answers)
 		TRY(unchanged_rows_keep(rows, superseded_proposal(&profile),
 		                        ORDER_SCOPE(BEFORE_HEADERS)));
+	if (stored_choice_is_available(choice, choice->basis.request)) {
+		TRY(recover_ids(choice, &profile, rows));
+		TRY(stored_choice_apply(choice, rows, proposal));
+		return try_other_answers(choice, &profile, rows);
+	}
 	TRY(try_other_answers(choice, &profile, rows));
 	TRY(recover_ids(choice, &profile, rows));
 	return guess_columns(choice, &profile, rows);
 }
 
-struct rc earlier_readings_apply(struct mapping_choice *choice, struct baseline *baseline)
+struct rc earlier_readings_apply(struct mapping_choice *choice, struct baseline *baseline,
+                                 struct import_proposal *proposal)
 {
 	const struct import_request *request = baseline->context->request;
 	struct str source = baseline->input->mapping->source;
@@ -312,11 +322,13 @@ struct rc earlier_readings_apply(struct mapping_choice *choice, struct baseline 
 	struct arena scratch;
 	struct rc rc = OK;
 
-	if (request->void_orders || !choice->memory.is_inherited ||
-	    (request->mapping.content.ptr &&
-	     request->mapping.content.ptr != import_builtin_mapping(source).ptr))
+	if (request->void_orders || !choice->memory.is_inherited)
 		return OK;
 	TRY(unchanged_rows_find(baseline, &rows));
+	/* A saved proposal is the user's own mapping, but it carries the answer of its review. */
+	if (request->mapping.content.ptr &&
+	    request->mapping.content.ptr != import_builtin_mapping(source).ptr)
+		return stored_choice_apply(choice, &rows, proposal);
 	if (str_eq_c(source, "shopify") && !choice->has_new_answers) {
 		TRY(unchanged_rows_keep(&rows, superseded_shopify(true),
 		                        ORDER_SCOPE(BEFORE_HEADERS)));
@@ -325,7 +337,7 @@ struct rc earlier_readings_apply(struct mapping_choice *choice, struct baseline 
 	}
 	if (!request->mapping.content.ptr && (rows.pending_count || !choice->basis.has_mapping)) {
 		arena_init(&scratch, SCRATCH_ARENA_BYTES);
-		rc = try_proposals(choice, &rows, &scratch);
+		rc = try_proposals(choice, &rows, proposal, &scratch);
 		arena_release(&scratch);
 	}
 	unchanged_rows_warn(&rows);

@@ -151,7 +151,7 @@ static struct rc compare(struct job *job)
 		TRY(allocation_prepare(&job->comparison, &allocation));
 		TRY(history_load(&job->baseline));
 		TRY(mapping_remember(&job->choice, &job->input, &job->memory_header));
-		TRY(earlier_readings_apply(&job->choice, &job->baseline));
+		TRY(earlier_readings_apply(&job->choice, &job->baseline, &job->result->proposal));
 		TRY(pass_load_histories(&job->comparison));
 		TRY(missing_confirm(&job->baseline));
 		TRY(allocation_run(allocation));

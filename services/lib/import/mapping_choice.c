@@ -54,7 +54,8 @@ static bool has_new_answers(struct str answers)
 		struct str answer = list_next(&answers, ',');
 
 		if (answer.len &&
-		    !list_matches(STR("review=yes|mapping=remembered"), answer, false))
+		    !list_matches(STR("review=yes|mapping=remembered|stored=keep|stored=update"),
+		                  answer, false))
 			return true;
 	}
 	return false;
@@ -119,7 +120,9 @@ static struct rc recall_or_propose(struct import_context *context, struct mappin
 		return OK;
 	}
 	memory->answers = str_from_c(draft_plain(d, buf_str(&d->kept_answers)));
-	if (rc_ok(rc) && !choice->has_new_answers && provides_for(memory, buf_str(&d->traits)) &&
+	if (rc_ok(rc) && !choice->has_new_answers &&
+	    !answer_given(basis->request, STR("stored")).ptr &&
+	    provides_for(memory, buf_str(&d->traits)) &&
 	    !(d->unreviewed_count && draft_is_confirmed(d))) {
 		d->result->mapping = memory->mapping;
 		d->result->is_remembered = !d->unreviewed_count;
@@ -287,6 +290,7 @@ struct rc mapping_remember(struct mapping_choice *choice, const struct import_in
 		memory->mapping = given;
 		if (!proposal_is_unedited(given, context->memory, &memory->answers))
 			*memory = (struct source_memory){ .mapping = given, .is_custom = true };
+		memory->is_inherited = answer_find(memory->answers, STR("stored")).len > 0;
 		if (memory->is_custom && !can_stand_alone(input->mapping))
 			headings = &no_headings;
 	}

@@ -20,6 +20,7 @@ struct mapping_choice {
 	struct source_memory memory; /* What the source will remember of this import. */
 	struct recovered_answers recovered;
 	bool must_restart;    /* This attempt has changed `recovered`. */
+	bool needs_decision;  /* The question of stored_choice.h is open. */
 	bool has_new_answers; /* The request has answers other than a confirmation. */
 };
 

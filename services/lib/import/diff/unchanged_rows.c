@@ -16,7 +16,7 @@
 
 struct pending_order {
 	struct str id;
-	bool is_kept;
+	bool is_settled;
 };
 
 /* One way to read the files, and the records that it turns into their stored orders. */
@@ -158,7 +158,7 @@ struct order_counts unchanged_rows_in(const struct unchanged_rows *rows, struct 
 			continue;
 		order = id_map_find(&rows->pending, r->id);
 		counts.stored++;
-		counts.pending += order && !order->is_kept;
+		counts.pending += order && !order->is_settled;
 	}
 	return counts;
 }
@@ -203,7 +203,7 @@ static struct rc try_reading(const struct unchanged_rows *rows, struct reading r
 	arena_init(&scratch, SCRATCH_ARENA_BYTES);
 	rc = find_matches(rows->baseline, &reading, &scratch);
 	for (unsigned i = 0; i < rows->pending.count; i++)
-		*is_useful |= !orders[i].is_kept && id_map_find(&reading.matches, orders[i].id);
+		*is_useful |= !orders[i].is_settled && id_map_find(&reading.matches, orders[i].id);
 	arena_release(&scratch);
 	return rc;
 }
@@ -259,15 +259,45 @@ struct rc unchanged_rows_keep(struct unchanged_rows *rows, struct str text,
 		const struct import_record *earlier = id_map_find(&reading.matches, r->id);
 		struct pending_order *order = id_map_find(&rows->pending, r->id);
 
-		if (!earlier || !order || order->is_kept ||
+		if (!earlier || !order || order->is_settled ||
 		    id_map_find(&excluded, r->is_credit ? r->related->id : r->id))
 			continue;
 		use_earlier_rows(r, earlier);
-		order->is_kept = true;
+		order->is_settled = true;
 		rows->pending_count--;
 		rows->example = rows->kept_count++ ? rows->example : r->id;
 	}
 	return OK;
+}
+
+/* A stored document whose rows have moved to another order is held together with that order. */
+static bool has_moved(const struct import_record *record)
+{
+	return record->is_credit || record->is_replaced;
+}
+
+struct doubtful_orders unchanged_rows_decide(struct unchanged_rows *rows, bool holds)
+{
+	struct baseline *baseline = rows->baseline;
+	const struct import_record *first = baseline->input->records[RECORD_ORDER].first;
+	struct doubtful_orders doubtful = { .count = 0 };
+
+	for (const struct import_record *r = first; r; r = r->next) {
+		struct pending_order *order = id_map_find(&rows->pending, r->id);
+
+		if (!order || order->is_settled || !(r->has_header || has_moved(r)) ||
+		    !is_in_scope(history_of(baseline, r), ORDER_SCOPE(UNKNOWN_ANSWERS)))
+			continue;
+		order->is_settled = true;
+		rows->pending_count--;
+		baseline_order(baseline, has_moved(r) ? r->related : r)->is_held = holds;
+		if (!doubtful.count++)
+			doubtful.example = r->id;
+	}
+	for (const struct import_record *r = first; r; r = r->next)
+		if (has_moved(r) && baseline_order(baseline, r->related)->is_held)
+			baseline_order(baseline, r)->is_held = true;
+	return doubtful;
 }
 
 bool unchanged_rows_ignored_payments(const struct unchanged_rows *rows)
@@ -302,15 +332,14 @@ void unchanged_rows_warn(const struct unchanged_rows *rows)
 
 	buf_init(&ids, rows->baseline->context->memory);
 	for (unsigned i = 0, named = 0; i < rows->pending.count && named < MAX_NAMED_ORDERS; i++)
-		if (!orders[i].is_kept)
+		if (!orders[i].is_settled)
 			buf_printf(&ids, "%s%.*s", named++ ? ", " : "", STR_ARG(orders[i].id));
 	if (rows->is_in_doubt && rows->pending_count)
-		findings_warning(
-			rows->baseline->context->findings, STR(""),
-			"changed orders that an earlier release may have read from other "
-			"columns: %u, such as %.*s; if their rows have not changed, repeat "
-			"the earlier --answer options, after --undo if this import was applied",
-			rows->pending_count, STR_ARG(buf_str(&ids)));
+		findings_warning(rows->baseline->context->findings, STR(""),
+		                 "changed orders that an earlier release may have read from other "
+		                 "columns: %u, such as %.*s; if their rows have not changed, pass "
+		                 "--answer stored=keep, after --undo if this import was applied",
+		                 rows->pending_count, STR_ARG(buf_str(&ids)));
 	if (rows->kept_count)
 		findings_warning(rows->baseline->context->findings, STR(""),
 		                 "orders that keep their stored values, although this import "

@@ -58,6 +58,7 @@ struct order_baseline {
 	struct order_history *history; /* This is set for stored orders. */
 	struct moved_transfer *moved_away;
 	struct undo_state *undo;
+	bool is_held;       /* The user has chosen to leave the stored order as it is. */
 	bool missing;       /* See missing.h. */
 	bool is_reexported; /* The files repeat most of the import that sent the missing order. */
 	bool is_of_other_branch; /* The files were not meant to contain the missing order. */

@@ -81,6 +81,18 @@ static void keep_answer(struct draft *d, struct str id, struct str key)
 		buf_printf(&d->kept_answers, "%.*s=%.*s,", STR_ARG(id), STR_ARG(key));
 }
 
+/* This question is asked later, when the files have been compared with the stored orders. */
+static void accept_stored_answer(struct draft *d)
+{
+	struct str id = STR("stored"), answer = draft_answer(d, id.ptr);
+
+	if (str_eq_c(answer, "keep") || str_eq_c(answer, "update"))
+		keep_answer(d, id, answer);
+	else if (answer.ptr)
+		d->error = DRAFT_MESSAGE(d, "\"%.*s\" is not one of the choices for %.*s",
+		                         STR_ARG(answer), STR_ARG(id));
+}
+
 /* A confirmation turns the suggestions into answers. Otherwise, one warning names them all. */
 static void conclude_review(struct draft *d)
 {
@@ -238,6 +250,7 @@ void proposal_make(const struct profile *profile, const struct draft_basis *basi
 	if (affects_pay)
 		unused_review_rest(d);
 	column_picks_verify(d);
+	accept_stored_answer(d);
 	conclude_review(d);
 	offer_new_mapping(d);
 	d->result->mapping = text_of(d, affects_pay);

@@ -15,6 +15,13 @@ struct str answer_find(struct str answers, struct str id)
 	return str_of(NULL, 0);
 }
 
+struct str answer_given(const struct import_request *request, struct str id)
+{
+	struct str answer = answer_find(request->review_answers, id);
+
+	return answer.ptr ? answer : answer_find(request->answers, id);
+}
+
 struct str draft_answer(struct draft *d, const char *id)
 {
 	id_map_get(&d->asked, str_from_c(id));

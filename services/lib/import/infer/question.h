@@ -11,6 +11,8 @@
 
 /* Returns the answer in a list such as "amount=total,seller=none", or an absent string. */
 struct str answer_find(struct str answers, struct str id);
+/* Returns an answer of the request itself, as opposed to a remembered one. */
+struct str answer_given(const struct import_request *, struct str id);
 /* Returns an answer that needs no question, and accepts its ID in the request. */
 struct str draft_answer(struct draft *, const char *id);
 /* Returns true if the user sees the review, or has confirmed it with "review=yes". */

@@ -370,6 +370,8 @@ void diff_order(struct diff *diff)
 	record->credit_note |= !header && stored.credit_note;
 	if (context->request->void_orders) {
 		diff_requested_void(diff, header, &stored);
+	} else if (diff->past->is_held) {
+		input_exclude_record(diff->input, record, STEP_KEPT);
 	} else if (record->is_credit) {
 		/* An earlier import may have stored the credit as a separate note or a sale. */
 		if ((stored.credit_note || (diff->exists && record->has_credit_number)) &&
