@@ -197,15 +197,15 @@ def omitted_answers_do_not_change_the_orders_of_an_earlier_release(im):
 
 def the_review_decides_about_orders_with_unknown_columns(im):
     store_with_header(im, "/import", "u1", desk=70)
-    data = table(f"{H},Item,Amount,Thing,Ours", f"u1,{BO},lamp,100,desk,70")
+    data = table(f"{H},Item,Amount,Category,Ours", f"u1,{BO},desk,100,office,70")
     must(in_terminal(im, data, typed=b"\nq\n").returncode == 65, "no decision was needed")
-    done = in_terminal(im, data, "--answer", "column.amount=Ours,column.product_id=Thing",
+    done = in_terminal(im, data, "--answer", "column.amount=Ours,column.category_id=",
                        typed=b"y\n")
     must(not done.returncode, f"the original columns need a decision: {done}")
     for answer, change in (("update", {"Bo": 3}), ("keep", {})):
         in_terminal(im, data, "--save-mapping", f"{answer}.ini", typed=f"{answer}\ny\n".encode())
         previews(im, (im.folder / f"{answer}.ini").read_text(), change, data=data)
-    data = table(data, f"u2,{BO},lamp,20,desk,10")
+    data = table(data, f"u2,{BO},desk,20,office,10")
     im.applies((im.folder / "keep.ini").read_text(), {"Bo": 2}, data=data)
     result = im.applies(None, {"Bo": 1}, data=data.replace(",20,", ",30,"))
     must("kept: 1, such as u1" in result["stderr"], f"{result}")
