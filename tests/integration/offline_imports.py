@@ -35,7 +35,8 @@ class OfflineImporter:
         pay = [{"payee_id": one["payee_id"], "month": one["period"], "before": 0,
                 "after": sum(line["amount"] for line in one["lines"])}
                for one in result["statements"] if one.get("lines")]
-        return result | {"pay": pay, "proposed_mapping": path.read_text(), "stderr": done.stderr}
+        return result | {"pay": pay, "proposed_mapping": path.read_text(), "stderr": done.stderr,
+                         "status": done.returncode}
 
     def pays(self, mapping, wanted, *flags, data):
         result = self.run(mapping, *flags, data=data)

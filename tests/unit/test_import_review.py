@@ -4,15 +4,19 @@
 from __future__ import annotations
 
 import csv
+import io
+import json
 import os
 import random
 import re
 import subprocess
 import sys
+from copy import deepcopy
+from itertools import product
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration"))
-from imports import pay_change, table
+from imports import COMPANY, pay_change, table
 from offline_imports import run_offline
 from rig import program
 from rig.stage import must
@@ -182,18 +186,71 @@ def each_vendor_sample_has_its_totals(im):
                              *(("--answer", row["answers"]) if row["answers"] else ()),
                              data=sample(path.stem).replace("Bo", payee))
             must(path.read_text().splitlines()[0] in result["proposed_mapping"] and
-                 UNREVIEWED not in result["stderr"], f"{path.stem}: {result}")
+                 not re.search(f"{UNREVIEWED}|assumes", result["stderr"]), f"{path.stem}: {result}")
+
+
+def headings_of(data):
+    return max(csv.reader(data.splitlines()), key=len)
 
 
 def without(data, *headings):
-    rows = list(csv.reader(data.splitlines()))
-    kept = [i for i, heading in enumerate(rows[0]) if heading not in headings]
-    return table(*(",".join(row[i] for i in kept) for row in rows))
+    out, header = io.StringIO(), headings_of(data)
+    csv.writer(out, lineterminator="\n").writerows(
+        [cell for i, cell in enumerate(row) if header[i] not in headings]
+        for row in csv.reader(data.splitlines()))
+    return out.getvalue()
 
 
 def with_column(data, heading, value):
-    header, *rows = data.splitlines()
+    header, *rows = without(data, heading).splitlines()
     return table(f"{header},{heading}", *(f"{row},{value}" for row in rows))
+
+
+def a_missing_column_never_changes_pay_silently(im):
+    """Bo also earns on collections here, so that one run covers both totals."""
+    company, silent = deepcopy(COMPANY), []
+    next(one for one in company if one["kind"] == "plan")["rows"][1]["rate_ppm"] = 30000
+    (im.folder / "company.json").write_text(json.dumps(company))
+    for path in MAPPINGS.glob("*.ini"):
+        data = re.sub("USD|usd", "BRL", sample(path.stem)).replace("TrackingOption1", "Seller")
+        whole = im.run(None, data=data)
+        for heading in filter(None, headings_of(data)):
+            result = im.run(None, data=without(data, heading), status=None)
+            is_told = result["status"] or set(result["warnings"]) - set(whole["warnings"])
+            if pay_change(result) != pay_change(whole) and not is_told:
+                silent.append((path.stem, heading, pay_change(result)))
+    must(not silent, f"{silent}")
+
+
+def an_assumption_warns_until_it_is_reviewed(im):
+    for name, heading in product(("zoho-items", "zoho-credit-notes"),
+                                 ("Is Inclusive Tax", "Entity Discount Amount", "Adjustment")):
+        result = im.run(None, data=without(sample(name), heading))
+        must(f'no column "{heading}"' in result["stderr"], result["stderr"])
+    deals, text = without(sample("hubspot"), "Currency"), 'no column "Currency"'
+    for mapping in (im.run(None, data=sample("hubspot"))["proposed_mapping"], None):
+        result = im.run(mapping, data=deals)
+        must(result["stderr"].count(text) == 1, result["stderr"])
+    must(any(text in one["text"] for one in result["review"]), f"{result}")
+    for answer in ("review=yes", "assume.currency=yes"):
+        result = im.run(None, "--answer", answer, data=deals)
+        saved = im.run(result["proposed_mapping"], data=deals)
+        must(text not in result["stderr"] + saved["stderr"], f"{result}{saved}")
+    im.run(None, "--answer", "assume.currency=no", data=deals, status=65)
+    result = im.pays(None, {"Bo": 48}, "--answer", "column.currency=Foo",
+                     data=with_column(deals, "Foo", "BRL"))
+    must("assumes" not in result["stderr"], result["stderr"])
+    for line in ("{A}", "b if there is no", "b if there is no {A} c"):
+        im.rejects(f"[orders]\nassume = {line}", "write an assumption", data=deals)
+
+
+def a_title_or_footer_can_rule_out_a_report(im):
+    accrual = sample("quickbooks")
+    saved = im.pays(None, {"Bo": 67}, data=re.sub("Birch|Garden", "Cash Basis", accrual))
+    for data in (accrual.replace("Accrual", "Cash"), accrual.replace("Detail", "\nCASH BASIS")):
+        for mapping in (None, saved["proposed_mapping"]):
+            im.rejects(mapping, "export it on the accrual basis", data=data)
+    im.rejects("expect = {A} is b", "move this line into a section", data=accrual)
 
 
 def a_format_stops_at_rows_that_it_would_misread(im):
@@ -232,7 +289,7 @@ def a_format_reads_tax_currencies_and_payments(im):
     for data, pay in (
         (sample("zoho").replace("198,198,", "198,99,2020-03-11").replace("Bo", "Ana"), {"Ana": 59}),
         (sample("square").replace("$5.40", "$54.00"), {"Bo": 5}),
-        (sample("zoho-credit-notes") + "2020-03-12,CN-1,Closed,Bo,Discount,1,-10,0,0,100",
+        (sample("zoho-credit-notes") + "2020-03-12,CN-1,Closed,Bo,Discount,1,-10,0,0,100,USD,,,",
          {"Bo": -9}),
         (deals, {"Bo": 48}),
         (converted, {"Bo": 50}),
@@ -287,6 +344,9 @@ if __name__ == "__main__":
         a_saved_mapping_reports_what_was_not_reviewed,
         answers_describe_other_documents,
         each_vendor_sample_has_its_totals,
+        a_missing_column_never_changes_pay_silently,
+        an_assumption_warns_until_it_is_reviewed,
+        a_title_or_footer_can_rule_out_a_report,
         a_format_stops_at_rows_that_it_would_misread,
         a_format_reads_tax_currencies_and_payments,
         a_customized_export_gets_the_general_proposal,

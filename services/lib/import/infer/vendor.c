@@ -6,6 +6,7 @@
 #include "services/lib/import/infer/fields.h"
 #include "services/lib/import/mapping/builtin.h"
 #include "services/lib/import/mapping/mapping.h"
+#include "services/lib/import/vocabulary/words.h"
 
 /* Returns the number of headings that identify the format, or 0 if the file lacks any of them. */
 static unsigned identifying_headings(const struct draft *d, const struct mapping *format)
@@ -66,7 +67,7 @@ static bool fits_answers(const struct draft *d, const struct mapping *format)
 
 		if (id.len &&
 		    !list_matches(STR("review|mapping|format|dates|seller|cost"), id, false) &&
-		    !str_starts(id, STR("column.")) &&
+		    !str_starts(id, STR("column.")) && !str_starts(id, STR(ASSUMPTION_PREFIX)) &&
 		    !(str_starts(id, STR("unused.")) && str_eq_c(answer, "yes")))
 			return false;
 	}
@@ -160,6 +161,68 @@ static void put_line(struct draft *d, const struct mapping *format, struct str l
 	}
 }
 
+/* Returns true if another column supplies the field that the format reads from this heading. */
+static bool is_replaced(struct draft *d, const struct mapping *format, struct str heading)
+{
+	for (unsigned i = 0; i < format->section_count; i++)
+		for (enum import_field field = 0; field < FLD_COUNT; field++) {
+			const struct template_part *part = format->sections[i].fields[field];
+
+			if (part && str_eq(part->text, heading) &&
+			    added_template(d, format, import_fields[field].name, NULL))
+				return true;
+		}
+	return false;
+}
+
+/* Returns true if the assumption is settled, so that the mapping no longer needs its line. */
+static bool review_assumption(struct draft *d, const struct mapping *format,
+                              const struct filter *filter)
+{
+	struct str headings = filter->subject->text, heading = list_next(&headings, '|');
+	char buffer[SHEET_NAME_BYTES];
+	struct str key = word_key(heading, buffer);
+
+	if (draft_column_named(d, filter->subject->text) != NO_COLUMN)
+		return false;
+	if (is_replaced(d, format, heading))
+		return true;
+	draft_question(d, DRAFT_TEXT(d, ASSUMPTION_PREFIX "%.*s", STR_ARG(key)), NO_COLUMN,
+	               DRAFT_MESSAGE(d, "There is no column \"%.*s\". Is it true that %.*s?",
+	                             STR_ARG(heading), STR_ARG(filter->advice)));
+	draft_choice(d, "yes", "Yes", NULL, "");
+	draft_choice(d, "no", "No", NULL, "");
+	if (str_eq_c(draft_review(d, "yes", ANSWER_SUGGESTED), "no")) {
+		d->error = DRAFT_MESSAGE(d, "export the file again with the column \"%.*s\"",
+		                         STR_ARG(heading));
+		return false;
+	}
+	return d->question.origin == ANSWER_GIVEN || draft_is_confirmed(d);
+}
+
+static bool is_settled_assumption(struct draft *d, const struct mapping *format, struct str line)
+{
+	if (!str_eq_c(list_next(&line, '='), "assume"))
+		return false;
+	line = list_next(&line, '{');
+	for (const struct section *s = format->sections;
+	     s < format->sections + format->section_count; s++)
+		for (const struct filter *f = s->filters; f < s->filters + s->filter_count; f++)
+			if (section_always_assumes(s, f) && str_starts(line, f->advice))
+				return review_assumption(d, format, f);
+	return false;
+}
+
+/* A customized export is still the vendor's report, so its titles have the same meaning. */
+static void put_title_condition(struct draft *d, const struct mapping *format)
+{
+	if (format->unexpected_titles.len)
+		buf_printf(&d->settings, "expect = " MAPPING_TITLE_CONDITION "%.*s\n",
+		           STR_ARG(format->unexpected_titles));
+	if (format->title_advice.len)
+		buf_printf(&d->settings, "otherwise = %.*s\n", STR_ARG(format->title_advice));
+}
+
 static void put_format(struct draft *d, const struct mapping *format, struct str text)
 {
 	const char *seller = NULL;
@@ -179,8 +242,12 @@ static void put_format(struct draft *d, const struct mapping *format, struct str
 			list_matches(format->reviewed, d->profile.columns[i].heading, false);
 	if (!format->source.len && !supplies(d, format, "payee_id"))
 		seller = draft_choose_seller(d, &column);
-	while (text.len)
-		put_line(d, format, str_split(&text, '\n'), seller);
+	while (text.len) {
+		struct str line = str_split(&text, '\n');
+
+		if (!is_settled_assumption(d, format, line))
+			put_line(d, format, line, seller);
+	}
 }
 
 static void parse_format(const struct draft *d, const struct embedded_text *text,
@@ -211,8 +278,10 @@ bool vendor_propose(struct draft *d)
 	if (!best)
 		return false;
 	parse_format(d, best, format);
-	if (!is_chosen(d, best->name, format))
+	if (!is_chosen(d, best->name, format)) {
+		put_title_condition(d, format);
 		return false;
+	}
 	draft_trait(d, best->name, true);
 	put_format(d, format, str_from_c(best->text));
 	return true;

@@ -8,6 +8,8 @@
 
 #include "services/lib/import/infer/draft.h"
 
+#define ASSUMPTION_PREFIX "assume." /* This starts the ID of a question about a missing column. */
+
 /* Returns false, and writes nothing, if no format applies. */
 bool vendor_propose(struct draft *);
 

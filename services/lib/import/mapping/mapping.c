@@ -122,6 +122,14 @@ bool section_is_advertising(const struct section *section)
 	return false;
 }
 
+bool section_always_assumes(const struct section *section, const struct filter *filter)
+{
+	for (const struct filter *above = section->filters; above < filter; above++)
+		if (!above->expected)
+			return false;
+	return filter->test == FILTER_HAS_COLUMN;
+}
+
 static struct str trim(struct str text)
 {
 	while (text.len && strchr(" \t\r", text.ptr[0]))
@@ -225,15 +233,40 @@ static struct rc parse_template(struct mapping *mapping, struct str text, struct
 	return OK;
 }
 
+static struct rc check_filter_limit(const struct section *section)
+{
+	if (section->filter_count == MAPPING_MAX_FILTERS)
+		return rc_fail(RC_DATA, "a section can have at most %d where lines",
+		               MAPPING_MAX_FILTERS);
+	return OK;
+}
+
+static struct rc parse_assumption(struct mapping *mapping, struct section *section, struct str text,
+                                  struct arena *arena)
+{
+	size_t start = str_find(text, '{');
+	struct str words = str_of(text.ptr, start), link = STR(" if there is no ");
+	struct filter filter = { .test = FILTER_HAS_COLUMN, .expected = true };
+
+	TRY(check_filter_limit(section));
+	TRY(parse_template(mapping, str_from(text, start), arena, &filter.subject));
+	if (!filter.subject || filter.subject->next || !str_ends(words, link))
+		return rc_fail(
+			RC_DATA,
+			"write an assumption such as \"prices exclude tax if there is no {Tax}\"");
+	filter.subject->optional = true;
+	filter.advice = str_of(words.ptr, words.len - link.len);
+	section->filters[section->filter_count++] = filter;
+	return OK;
+}
+
 static struct rc parse_filter(struct mapping *mapping, struct section *section, struct str text,
                               bool expected, struct arena *arena)
 {
 	size_t end = str_find(text, '}') + 1;
 	struct str condition = trim(str_from(text, end));
 
-	if (section->filter_count == MAPPING_MAX_FILTERS)
-		return rc_fail(RC_DATA, "a section can have at most %d where lines",
-		               MAPPING_MAX_FILTERS);
+	TRY(check_filter_limit(section));
 	for (size_t i = 0; i < ARRAY_LENGTH(filter_phrases); i++) {
 		struct str phrase = str_from_c(filter_phrases[i].phrase);
 		struct filter *filter = &section->filters[section->filter_count];
@@ -310,6 +343,16 @@ void mapping_relax(struct mapping *mapping)
 	mapping->is_stated[POLICY_MISSING] = false;
 }
 
+static struct rc parse_title_condition(struct mapping *mapping, struct str key, struct str value)
+{
+	struct str phrase = STR(MAPPING_TITLE_CONDITION);
+
+	if (!str_starts(value, phrase))
+		return rc_fail(RC_DATA, "move this line into a section, or write \"expect = no "
+		                        "title or footer contains TEXT\"");
+	return set_once(&mapping->unexpected_titles, key, str_from(value, phrase.len));
+}
+
 static struct rc parse_setting(struct mapping *mapping, struct str key, struct str value)
 {
 	if (str_eq_c(key, "format")) /* read_format() has read this line. */
@@ -321,6 +364,12 @@ static struct rc parse_setting(struct mapping *mapping, struct str key, struct s
 	for (enum import_policy policy = 0; policy < IMPORT_POLICIES; policy++)
 		if (str_eq_c(key, policies[policy].name))
 			return mapping_set_policy(mapping, policy, value);
+	if (str_eq_c(key, "expect"))
+		return parse_title_condition(mapping, key, value);
+	if (str_eq_c(key, "otherwise"))
+		return mapping->unexpected_titles.len
+		               ? set_once(&mapping->title_advice, key, value)
+		               : rc_fail(RC_DATA, "an otherwise line must follow an expect line");
 	if (str_eq_c(key, "fill_down"))
 		return set_once(&mapping->fill_down, key, value);
 	if (str_eq_c(key, "group_column"))
@@ -384,6 +433,8 @@ static struct rc parse_field(struct mapping *mapping, struct str key, struct str
 		return parse_filter(mapping, section, value, str_eq_c(key, "expect"), arena);
 	if (str_eq_c(key, "otherwise"))
 		return parse_advice(section, key, value);
+	if (str_eq_c(key, "assume"))
+		return parse_assumption(mapping, section, value, arena);
 	if (str_eq_c(key, "file"))
 		return set_once(&section->file, key, value);
 	if (str_eq_c(key, "sheet"))

@@ -21,6 +21,7 @@
 #define MAPPING_MAX_SECTIONS 32
 #define MAPPING_MAX_FILTERS 48
 #define MAPPING_MAX_FALLBACKS 8
+#define MAPPING_TITLE_CONDITION "no title or footer contains "
 
 enum value_type { VALUE_ID, VALUE_TEXT, VALUE_NUMBER, VALUE_TIME };
 
@@ -172,7 +173,8 @@ enum filter_test {
 	FILTER_EMPTY,
 	FILTER_AMOUNT,
 	FILTER_POSITIVE,
-	FILTER_NEGATIVE
+	FILTER_NEGATIVE,
+	FILTER_HAS_COLUMN /* An `assume` line, whose `advice` is the assumption. */
 };
 
 struct filter {
@@ -245,6 +247,8 @@ struct mapping {
 	struct str numbers[NUMBER_LISTS];
 	struct str reviewed, identified_by; /* These are lists of headings. */
 	bool is_stated[IMPORT_POLICIES];    /* The mapping or a flag has set the policy. */
+	/* These are the `expect` and `otherwise` lines that precede the sections. */
+	struct str unexpected_titles, title_advice;
 	const char *encoding;
 	enum date_order dates;
 	char decimal_separator;
@@ -264,6 +268,8 @@ void mapping_relax(struct mapping *);
 
 /* An advertising report has impressions or clicks, and builds its cost IDs from the campaign. */
 bool section_is_advertising(const struct section *);
+/* Returns true for an `assume` line that no `where` line precedes. The review lists these lines. */
+bool section_always_assumes(const struct section *, const struct filter *);
 
 /* Removes the first item from a list and returns it without surrounding spaces. */
 struct str list_next(struct str *rest, char separator);

@@ -61,6 +61,8 @@ static bool matches(struct row *row, const struct filter *filter, const struct r
 {
 	switch (filter->test) {
 	case FILTER_EMPTY: return !value;
+	case FILTER_HAS_COLUMN:
+		return row->link->binding->source->placeholders[filter->subject->number].count > 0;
 	case FILTER_AMOUNT: return has_amount(value);
 	case FILTER_POSITIVE: return sign_of(row, value) > 0;
 	case FILTER_NEGATIVE: return sign_of(row, value) < 0;
@@ -119,6 +121,25 @@ static void report_unexpected(const struct row *row, const struct filter *filter
 		          "this file, or remove the column's expect line if pay is unaffected");
 }
 
+static void report_assumption(const struct row *row, const struct filter *filter)
+{
+	const struct binding *binding = row->link->binding;
+	struct str headings = filter->subject->text, heading = list_next(&headings, '|');
+
+	if (row_mapping(row)->is_proposed && binding->source == row->input->sources &&
+	    section_always_assumes(binding->section, filter))
+		findings_warning(row->context->findings, binding->source->name,
+		                 "there is no column \"%.*s\", so the import assumes that %.*s: "
+		                 "export the column, or confirm this with --answer review=yes",
+		                 STR_ARG(heading), STR_ARG(filter->advice));
+	else
+		findings_warning(
+			row->context->findings, binding->source->name,
+			"there is no column \"%.*s\", so the import assumes that %.*s: export the "
+		        "column, or delete the assume line from a saved mapping",
+			STR_ARG(heading), STR_ARG(filter->advice));
+}
+
 bool row_passes_filters(struct row *row)
 {
 	const struct section *section = row->link->binding->section;
@@ -136,7 +157,9 @@ bool row_passes_filters(struct row *row)
 			return false;
 		}
 		row->values[FLD_VALUE] = value;
-		if (value)
+		if (filter->test == FILTER_HAS_COLUMN)
+			report_assumption(row, filter);
+		else if (value)
 			report_unexpected(row, filter);
 	}
 	return true;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Applies the `where` and `expect` lines of a section, and the mapping's lists of numbers.
+ * Applies a section's `where`, `expect` and `assume` lines, and the mapping's lists of numbers.
  * Errors are reported through row_error().
  */
 #ifndef TALLY_IMPORT_FILTER_H

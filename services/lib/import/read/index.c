@@ -8,6 +8,7 @@
 #include "services/lib/import/read/raw_amount.h"
 #include "services/lib/import/read/record_id.h"
 #include "services/lib/import/read/sellers.h"
+#include "services/lib/import/read/titles.h"
 #include "services/lib/import/read/value.h"
 #include "services/lib/import/vocabulary/cell.h"
 
@@ -446,6 +447,8 @@ static struct rc index_source(struct import_input *input, struct source *source,
 		generates_ids |= section->generates_id;
 	}
 	source->first_row = input->rows;
+	if (bindings)
+		TRY(titles_check(input, source));
 	if (generates_ids || source->mapped[SECTION_VISITS])
 		TRY(infer_all_formats(input, source));
 	while (bindings && layout_has_more(&reader)) {
