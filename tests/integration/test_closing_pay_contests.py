@@ -4,7 +4,8 @@
 import ctl
 from rig.stage import Stage, main, must
 from rig.workers import PAYROLL, Fleet, tallyctl
-from test_corrected_prizes import decided_ranks, quota_of
+from test_corrected_prizes import decided_ranks, event, quota_of
+from test_dashboard import Dashboard
 
 MONTHS = ("2026-02", "2026-03")
 SCORE = {"on": "score", "measure": "kpi_service", "rows": [{"amount": 10_00}]}
@@ -42,11 +43,75 @@ def company():
 def events():
     for name in RULES:
         yield ctl.created(name, name, 1000_00) | {"time": "2026-03-10T12:00:00Z"}
+        yield ctl.paid(name, "p", 1000_00) | {"time": "2026-03-10T12:00:00Z"}
         for month in MONTHS:
-            yield {"specversion": "1.0", "id": f"{name}-{month}", "source": "/test",
-                   "type": "kpi.reported", "time": "2026-04-01T00:00:00Z",
-                   "data": {"kpi_id": "service", "scope": f"payee:{name}", "period": month,
-                            "value_micros": 30_000_000}}
+            yield kpi(name, month, 30)
+    # These two tie in April, when their scores are paid. The later sale must not decide the tie.
+    yield ctl.created("april", "both", 100_00) | {"time": "2026-04-10T12:00:00Z"}
+    yield kpi("both", "2026-04", 1)
+    yield kpi("scored", "2026-04", 1.1)
+
+
+def kpi(name, month, points, day=1):
+    return {"specversion": "1.0", "id": f"{name}-{month}-{day}", "source": "/test",
+            "type": "kpi.reported", "time": f"2026-05-0{day}T00:00:00Z",
+            "data": {"kpi_id": "service", "scope": f"payee:{name}", "period": month,
+                     "value_micros": round(points * 1_000_000)}}
+
+
+def send(stage, place, *sent):
+    tallyctl(place, "send", str(ctl.write(stage, "events.json", list(sent))))
+    ctl.settle(place)
+
+
+def check_open_months(stage, place):
+    """February's score decides the quarter while both February and March are open."""
+    dashboard = Dashboard(place, stage.logs, **{"dashboard.kafka": "yes"})
+    dashboard.start()
+    try:
+        dashboard.ready()
+        ranks = {row["contest_id"]: [(one["id"], one["score"]) for one in row["ranks"]]
+                 for row in dashboard.json("contests", "2026-03")["rows"]}
+        must(ranks == {name: one for (name, _), one in RANKS.items()}, f"{ranks}")
+        for day, points, paid in ((2, 40, 450_00), (3, 30, 400_00)):
+            send(stage, place, kpi("scored", "2026-02", points, day))
+            ctl.eventually(lambda paid=paid: dashboard.json("earnings", "scored", "2026-03")[
+                "statement"]["settled"] == paid, f"the prizes ignore a score of {points}")
+    finally:
+        dashboard.kill()
+
+
+def check_results(stage, place):
+    ranks = {key: decided_ranks(place, *key) for key in RANKS}
+    must(ranks == RANKS, f"{ranks}")
+    plans = ctl.write(stage, "plans.json", [one for one in company() if one["kind"] == "plan"])
+    replay = ctl.answer(place, "what-if", str(plans), "--month", "2026-03")["payees"]
+    paid = {one["payee_id"]: one["paid_then"] for one in replay if one["paid_then"]}
+    must(paid == {"both": 550_00, "scored": 400_00, "stayer": 300_00}, f"{replay}")
+
+
+def changed_awards(answer):
+    return {(one["subject"], one["amount"]) for one in answer["warnings"]
+            if one["kind"] == "changed_award"}
+
+
+def check_changed_awards(stage, place):
+    at = "2026-05-05T12:00:00Z"
+    send(stage, place, *(event("payment.refunded", name, at, payment_id="p", refund_id="r",
+                               amount=1000_00, currency="CNY") for name in RULES))
+    preview = ctl.answer(place, "period", "close", "2026-04", "--dry-run")
+    must(not changed_awards(preview), f"{preview}")
+    send(stage, place, event("order.amended", "stayer", at,
+                             splits=[{"payee_id": "scored", "weight": 1}]),
+         event("order.amended", "both", at, splits=[{"payee_id": "stayer", "weight": 1}]),
+         event("order.amended", "leaver", at, splits=[{"payee_id": "stayer", "weight": 1}]))
+    closed = ctl.answer(place, "period", "close", "2026-04")
+    must(changed_awards(closed) == {("stayer", 100_00), ("both", -50_00), ("scored", -50_00)},
+         f"{closed}")
+    ranks = decided_ranks(place, "month", "2026-04")
+    must(ranks == [("both", 11_00), ("scored", 11_00)], f"{ranks}")
+    preview = ctl.answer(place, "period", "close", "2026-05", "--dry-run")
+    must(not changed_awards(preview), f"{preview}")
 
 
 def test():
@@ -57,20 +122,18 @@ def test():
         tallyctl(place, "topics", "create", "--partitions", "1", "--reference",
                  str(ctl.write(stage, "company.json", list(company()))))
         with Fleet(place, stage.logs, workers=(*PAYROLL, "campaigns")):
-            tallyctl(place, "send", str(ctl.write(stage, "events.json", list(events()))))
-            ctl.settle(place)
+            send(stage, place, *events())
             corrected = str(ctl.write(stage, "corrections.json", corrections))
             tallyctl(place, "publish", corrected)
+            tallyctl(place, "period", "close", "2026-01")
+            check_open_months(stage, place)
             for month in MONTHS:
                 preview = ctl.answer(place, "period", "close", month, "--dry-run")
                 closed = ctl.answer(place, "period", "close", month)
                 must(closed["digest"] == preview["digest"], f"{preview} became {closed}")
-        ranks = {key: decided_ranks(place, *key) for key in RANKS}
-        must(ranks == RANKS, f"{ranks}")
-        plans = ctl.write(stage, "plans.json", [one for one in company() if one["kind"] == "plan"])
-        replay = ctl.answer(place, "what-if", str(plans), "--month", "2026-03")["payees"]
-        paid = {one["payee_id"]: one["paid_then"] for one in replay if one["paid_then"]}
-        must(paid == {"both": 550_00, "scored": 400_00, "stayer": 300_00}, f"{replay}")
+                must(not changed_awards(closed), f"{closed}")
+            check_results(stage, place)
+            check_changed_awards(stage, place)
 
 
 if __name__ == "__main__":

@@ -11,10 +11,13 @@ struct rc award_cache_get(struct award_cache *cache, const struct query *q, int3
 {
 	struct awards *awards =
 		&cache->months[(uint32_t)first_day / SHORTEST_MONTH_DAYS % AWARD_CACHE_MONTHS];
-	int64_t now_ms = system_now_ms(), position = 0;
+	int64_t now_ms = system_now_ms(), position = 0, kpi_position = 0;
 
 	*out = awards;
 	TRY(shards_position(q, &scoreboard_worker, ALL_SHARDS, &position));
+	/* This worker is optional. A contest that needs its KPIs reports the error itself. */
+	if (rc_ok(shards_position(q, &campaigns_worker, ALL_SHARDS, &kpi_position)))
+		position += kpi_position;
 	if (awards->complete && awards->first_day == first_day &&
 	    (awards->position == position || now_ms < awards->fresh_until_ms))
 		return OK;

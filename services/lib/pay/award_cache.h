@@ -3,8 +3,8 @@
  * Shares the prizes and pools of open months between the close previews of single payees.
  *
  * Deciding a contest reads every entrant's aggregates. The result is reused for as long as
- * tally-scoreboard has processed nothing new, and in any case for one millisecond per payee, so
- * that its share of CPU time does not grow with the company.
+ * tally-scoreboard and tally-campaigns have processed nothing new, and in any case for one
+ * millisecond per payee, so that its share of CPU time does not grow with the company.
  *
  * A zeroed cache is empty. It belongs to one thread and one reference snapshot. Errors are those
  * of shards.h.

@@ -2,6 +2,7 @@
 #include "services/lib/pay/close_preview.h"
 
 #include "common/base/array.h"
+#include "common/reference/pay_rules.h"
 #include "services/commissions/paying.h"
 #include "services/lib/pay/preview/awards.h"
 #include "services/lib/query/shards.h"
@@ -271,6 +272,8 @@ struct rc close_preview_start(const struct close_preview_request *request, struc
 	                     (p->participants.contests.count || p->participants.has_pool);
 	if (request->state.load)
 		options.state = request->state;
+	else /* The pay that one close posts counts in the contests of the next. */
+		options.aggregates |= reference_has_contest_on(ref, STR("commission"), 0);
 	if (!request->reader) {
 		options.state.load = NULL;
 		options.workers[2].worker = &orders_worker;

@@ -4,6 +4,7 @@
 #include "common/base/timestamp.h"
 #include "common/domain/prizes.h"
 #include "services/lib/pay/preview/ranking.h"
+#include "services/lib/pay/preview/recount.h"
 
 /* A sorted set breaks ties differently from a contest, so more members are read than ranked. */
 #define MAX_CANDIDATES (2 * (int64_t)CONTEST_MAX_RANKED)
@@ -45,6 +46,9 @@ static bool has_complete_board(const struct standing_search *s)
 	struct boards boards = reference_boards(&s->snapshot->reference);
 	unsigned ranked;
 
+	/* A leaderboard lacks the pay for scores until the close. */
+	if (!s->standing->decided && contest_counts_scores(&s->snapshot->reference, s->own.contest))
+		return false;
 	return ranked_parse(s->own.contest->measure, &ranked) && boards.measures >> ranked & 1 &&
 	       has_period(boards.periods, ending->kind) &&
 	       s->snapshot->boards_added_ms < (first_day - AHEAD_DAYS) * MS_PER_DAY;

@@ -154,8 +154,7 @@ static struct rc compare_prizes(const struct award_check *k, struct str contest_
 	const struct difference *entrants;
 	const struct contest *paid;
 
-	/* The close itself can post commission after it has decided the contests. */
-	if (!defined || str_eq_c(defined->measure, "commission"))
+	if (!defined)
 		return OK;
 	paid = QUERY_RECORD(&q, contest, KEY(KEY_CONTEST, contest_id, period));
 	TRY(query_run(&q));

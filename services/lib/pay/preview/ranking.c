@@ -174,6 +174,8 @@ static struct rc run_search(struct recount_search *s, enum recount_goal goal)
 		return recount_tiers(s);
 	if (goal == FOR_DUE_SCORES)
 		return recount_due_scores(s);
+	if (goal == FOR_TIES && contest_counts_scores(s->reference, s->contest))
+		TRY(recount_due_scores(s));
 	if (s->ranked == RANKED_VISITS)
 		return recount_visits(s);
 	return s->ranked == MONEY_COMMISSION ? recount_commission(s) : recount_sales(s);
@@ -232,12 +234,10 @@ static struct rc rank(struct competition *c, const struct str_list *ids,
 
 	TRY(read_scores(c, ids));
 	TRY(recount_and_sort(c, FOR_UNITS));
-	if (c->ranked == MONEY_COMMISSION && !contest->role.ptr) {
+	if (c->ranked == MONEY_COMMISSION && !contest->role.ptr)
 		TRY(recount_and_sort(c, FOR_TIERS));
-		if (reference_plans_use(c->ranker->reference, USE_OWN_SCORE | USE_TEAM_SCORE,
-		                        str_of(NULL, 0)))
-			TRY(recount_and_sort(c, FOR_DUE_SCORES));
-	}
+	if (contest_counts_scores(c->ranker->reference, contest))
+		TRY(recount_and_sort(c, FOR_DUE_SCORES));
 	while (out->listed < c->count && out->listed < CONTEST_MAX_RANKED &&
 	       all[out->listed].entry.score >= threshold)
 		out->listed++;

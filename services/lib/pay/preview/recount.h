@@ -42,8 +42,9 @@ struct rc recount_commission(struct recount_search *);
 /* Rates commission again in date order. It sets `found` only for the entrants who need that, and
  * for none if the reader skips archived orders, or if an interactive search is too large. */
 struct rc recount_tiers(struct recount_search *);
-/* Counts only the pay for KPIs and scorecards that the period's last close has yet to post. */
+/* Counts only the pay for KPIs and scorecards that no close has posted yet. */
 struct rc recount_due_scores(struct recount_search *);
+bool contest_counts_scores(const struct reference *, const struct contest_defined *);
 
 /* ---- shared by the recounts -------------------------------------------------- */
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Counts the pay for scores that is due on a contest's last day. The close posts that pay only
+ * Counts the pay for scores that is due within a contest's period. A close posts that pay only
  * after it has decided the contests, so neither the aggregates nor the postings include it yet.
  */
 #include "common/domain/money.h"
+#include "common/reference/closing.h"
 #include "services/commissions/paying.h"
 #include "services/lib/pay/preview/pay_scores.h"
 #include "services/lib/pay/preview/recount.h"
@@ -30,7 +31,7 @@ static void count_entry(struct recount_search *s, const struct close *entry, int
 	const struct units *units = &due.terms.units;
 	struct scored_record record = {
 		.owner = { entry->payee_id, units->team_id, units->city_id, units->region_id },
-		.day = s->last_day,
+		.day = period_end(PERIOD_MONTH, month) - 1,
 	};
 
 	for (unsigned i = 0; i < due.count; i++)
@@ -40,12 +41,13 @@ static void count_entry(struct recount_search *s, const struct close *entry, int
 			if (str_eq(score->component_id, due.items[i].component->component_id))
 				record.value += component_pay(&due.items[i], score->value);
 		}
+	if (record.value)
+		record.time_ms = reference_month_end_ms(s->reference, month) - 1;
 	recount_add(s, record);
 }
 
-struct rc recount_due_scores(struct recount_search *s)
+static struct rc count_month(struct recount_search *s, int32_t month)
 {
-	int32_t month = period_first_day(PERIOD_MONTH, s->last_day);
 	struct pay_scores_request request = { s->reference, id_set_list(&s->payees), month,
 		                              s->last_ms, s->reader->changes };
 	struct id_map scored = ID_MAP(struct str, s->arena), ids = scored;
@@ -55,8 +57,6 @@ struct rc recount_due_scores(struct recount_search *s)
 	struct pay_scores scores;
 	struct str_list list;
 
-	if (period_end(PERIOD_MONTH, month) != s->last_day + 1)
-		return OK;
 	TRY(pay_scores_read(&q, &request, &scores));
 	for (const struct close *one = scores.entries; one < scores.entries + s->payees.count;
 	     one++)
@@ -72,5 +72,20 @@ struct rc recount_due_scores(struct recount_search *s)
 		if (one->scores.count &&
 		    !id_map_find(&scored, month_id(s->arena, one->payee_id, one->period)))
 			count_entry(s, one, month);
+	return OK;
+}
+
+bool contest_counts_scores(const struct reference *ref, const struct contest_defined *contest)
+{
+	return str_eq_c(contest->measure, "commission") && !contest->role.ptr &&
+	       reference_plans_use(ref, USE_OWN_SCORE | USE_TEAM_SCORE, str_of(NULL, 0));
+}
+
+struct rc recount_due_scores(struct recount_search *s)
+{
+	for (int32_t month = period_first_day(PERIOD_MONTH, s->first_day);
+	     period_end(PERIOD_MONTH, month) <= s->last_day + 1;
+	     month = period_end(PERIOD_MONTH, month))
+		TRY(count_month(s, month));
 	return OK;
 }
