@@ -157,6 +157,7 @@ def check_close(place, month, truth):
     preview = ctl.answer(place, "period", "close", month, "--dry-run")
     closed = ctl.answer(place, "period", "close", month)
     must("ranked by its aggregates" not in json.dumps(closed), f"{closed}")
+    must("changed_award" not in json.dumps(closed), f"{closed}")
     must(closed["digest"] == preview["digest"], f"{preview} became {closed}")
     with Redis(place.redis_url) as redis:
         paid = {one: int(redis.command("HGET", f"{place.redis_prefix}pay:{one}:{month}", "payable"))
@@ -237,7 +238,8 @@ def check_tiers(stage, place):
     tallyctl(place, "publish", str(ctl.write(stage, "quota.json", [quota_of("quota", AMOUNT)])))
     check_missing_order(place)
     for month in ("2026-05", "2026-06"):
-        tallyctl(place, "period", "close", month)
+        closed = ctl.answer(place, "period", "close", month)
+        must("changed_award" not in json.dumps(closed), f"{closed}")
     for case, (_, period, percent) in TIER_CASES.items():
         ranks = decided_ranks(place, case, period)
         must(ranks == ([(case, AMOUNT * percent // 100)] if percent else []), f"{case}: {ranks}")
