@@ -118,7 +118,10 @@ static void conclude_review(struct draft *d)
 		id_map_get(&named, id);
 		if (!is_confirmed)
 			buf_printf(&d->suggestions, "%s,", pair);
-		list = DRAFT_TEXT(d, "%s%s%s", list, d->unreviewed_count++ ? ", " : "",
+		d->unreviewed_count++;
+		if (str_starts(id, STR(ASSUMPTION_PREFIX))) /* Its line causes its own warning. */
+			continue;
+		list = DRAFT_TEXT(d, "%s%s%s", list, *list ? ", " : "",
 		                  is_ignored ? draft_heading(d, q->column) : pair);
 	}
 	for (struct str rest = d->answers; rest.len;) {
