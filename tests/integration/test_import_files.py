@@ -174,6 +174,7 @@ def omitted_answers_do_not_change_the_orders_of_an_earlier_release(im):
     for change in ({"Bo": 5}, {}):
         result = im.applies(None, change, data=data)
         must("differently: 1, such as d1" in result["stderr"], f"{result}")
+        must(("stored=keep" in result["stderr"]) == bool(change), f"{result}")
     previews(im, None, {"Bo": 3}, "--answer", "discount=no", data=data)
     previews(im, None, {}, data=table(f"{H},Item,Amount,Agreed", f"e1,{BO},desk,500,100"))
     store_with_header(im, "/import", "picked", desk=70)

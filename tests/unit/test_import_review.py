@@ -248,8 +248,8 @@ def a_title_or_footer_can_rule_out_a_report(im):
     accrual = sample("quickbooks")
     saved = im.pays(None, {"Bo": 67}, data=re.sub("Birch|Garden", "Cash Basis", accrual))
     for data in (accrual.replace("Accrual", "Cash"), accrual.replace("Detail", "\nCASH BASIS")):
-        for mapping in (None, saved["proposed_mapping"]):
-            im.rejects(mapping, "export it on the accrual basis", data=data)
+        im.rejects(saved["proposed_mapping"], "export it on the accrual basis", data=data)
+        must("on the accrual basis" in im.pays(None, {"Bo": 67}, data=data)["stderr"], data)
     im.rejects("expect = {A} is b", "move this line into a section", data=accrual)
 
 
@@ -310,6 +310,16 @@ def a_customized_export_gets_the_general_proposal(im):
     data = DEALS.replace("Contract Sent", "Signed")
     im.rejects(None, 'stage "Signed" won', data=data)
     im.pays(None, {"Bo": 330}, "--answer", "won.2=yes", data=data)
+    data = without(sample("hubspot"), "Currency").replace("Contract Sent", "Legal")
+    for flags in ((), ("--answer", "review=yes")):
+        result = im.pays(None, {"Bo": 240}, *flags, data=data)
+        must(('no column "Currency"' in result["stderr"]) != bool(flags), result["stderr"])
+
+
+def a_deal_without_a_stage_causes_a_warning(im):
+    for name, flags in product(("salesforce", "hubspot"), ((), ("--answer", "format=none"))):
+        result = im.pays(None, {}, *flags, data=sample(name).replace("Closed Won", "", 1))
+        must("empty stage" in result["stderr"], result["stderr"])
 
 
 def a_format_survives_added_and_removed_columns(im):
@@ -350,6 +360,7 @@ if __name__ == "__main__":
         a_format_stops_at_rows_that_it_would_misread,
         a_format_reads_tax_currencies_and_payments,
         a_customized_export_gets_the_general_proposal,
+        a_deal_without_a_stage_causes_a_warning,
         a_format_survives_added_and_removed_columns,
         a_rate_of_one_needs_no_question,
         the_review_can_leave_out_orders_without_an_amount,

@@ -255,7 +255,6 @@ static struct rc guess_columns(const struct mapping_choice *choice, const struct
 	TRY(find_better_reading(basis, profile, rows, scope, &answers));
 	if (answers.len)
 		TRY(unchanged_rows_keep(rows, mapping_with(basis, profile, answers), scope));
-	rows->is_in_doubt = !basis.has_mapping && rows->pending_count == rows->stored_count;
 	return OK;
 }
 
@@ -310,7 +309,8 @@ static struct rc try_proposals(struct mapping_choice *choice, struct unchanged_r
 	}
 	TRY(try_other_answers(choice, &profile, rows));
 	TRY(recover_ids(choice, &profile, rows));
-	return guess_columns(choice, &profile, rows);
+	TRY(guess_columns(choice, &profile, rows));
+	return stored_choice_apply(choice, rows, proposal);
 }
 
 struct rc earlier_readings_apply(struct mapping_choice *choice, struct baseline *baseline,

@@ -60,8 +60,16 @@ struct rc stored_choice_apply(struct mapping_choice *choice, struct unchanged_ro
 	struct str answer = answer_of(choice, context->request);
 	bool holds = str_eq_c(answer, "keep");
 	struct doubtful_orders orders = unchanged_rows_decide(rows, holds);
+	bool is_unasked = orders.count && !can_ask(context->request) &&
+	                  !answer_given(context->request, QUESTION_ID).len;
 
-	if (holds && orders.count && !answer_given(context->request, QUESTION_ID).len)
+	if (is_unasked && !holds && !context->request->mapping.content.ptr)
+		findings_warning(context->findings, STR(""),
+		                 "changed orders that an earlier release may have read from other "
+		                 "columns: %u, such as %.*s; if their rows have not changed, pass "
+		                 "--answer stored=keep, after --undo if this import was applied",
+		                 orders.count, STR_ARG(orders.example));
+	if (is_unasked && holds)
 		findings_warning(
 			context->findings, STR(""),
 			"orders that differ from the files, but were chosen to be kept: %u, "

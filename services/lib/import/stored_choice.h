@@ -12,7 +12,8 @@
 
 /* Returns true if a person has answered the question, or can be asked. */
 bool stored_choice_is_available(const struct mapping_choice *, const struct import_request *);
-/* Applies the answer, and adds the question to the review. An open question is RC_DATA. */
+/* Applies the answer, and adds the question to the review. An open question is RC_DATA.
+ * If nobody can be asked, the orders follow the files, with a warning. */
 struct rc stored_choice_apply(struct mapping_choice *, struct unchanged_rows *,
                               struct import_proposal *);
 

@@ -11,7 +11,6 @@
 #include "services/lib/import/read/value.h"
 
 #define SCRATCH_ARENA_BYTES ((size_t)1 << 20)
-#define MAX_NAMED_ORDERS 10
 #define BOOKING_DELAY_MS (3 * MS_PER_DAY) /* A payment can take this long to reach an export. */
 
 struct pending_order {
@@ -327,19 +326,6 @@ bool unchanged_rows_ignored_payments(const struct unchanged_rows *rows)
 
 void unchanged_rows_warn(const struct unchanged_rows *rows)
 {
-	const struct pending_order *orders = rows->pending.items;
-	struct buf ids;
-
-	buf_init(&ids, rows->baseline->context->memory);
-	for (unsigned i = 0, named = 0; i < rows->pending.count && named < MAX_NAMED_ORDERS; i++)
-		if (!orders[i].is_settled)
-			buf_printf(&ids, "%s%.*s", named++ ? ", " : "", STR_ARG(orders[i].id));
-	if (rows->is_in_doubt && rows->pending_count)
-		findings_warning(rows->baseline->context->findings, STR(""),
-		                 "changed orders that an earlier release may have read from other "
-		                 "columns: %u, such as %.*s; if their rows have not changed, pass "
-		                 "--answer stored=keep, after --undo if this import was applied",
-		                 rows->pending_count, STR_ARG(buf_str(&ids)));
 	if (rows->kept_count)
 		findings_warning(rows->baseline->context->findings, STR(""),
 		                 "orders that keep their stored values, although this import "

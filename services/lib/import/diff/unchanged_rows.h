@@ -16,7 +16,6 @@ struct unchanged_rows {
 	struct id_map pending; /* The IDs of the stored orders that the import would change. */
 	unsigned stored_count, pending_count, kept_count;
 	bool predates_headers; /* Release 0.4.0 stored one of these orders. */
-	bool is_in_doubt; /* An omitted answer could explain the changes as well as new data. */
 	struct str example;
 };
 
@@ -57,7 +56,7 @@ struct rc unchanged_rows_count(const struct unchanged_rows *, struct str text, s
 /* Reports whether the imports with unknown answers ignored the payment dates: they stored none,
  * although most of these dates had already passed. */
 bool unchanged_rows_ignored_payments(const struct unchanged_rows *);
-/* Warns about the orders that are kept, and about changes that are in doubt. */
+/* Warns about the orders that are kept. */
 void unchanged_rows_warn(const struct unchanged_rows *);
 
 #endif

@@ -226,6 +226,7 @@ void proposal_make(const struct profile *profile, const struct draft_basis *basi
 	struct buf *buffers[] = { &d->settings,     &d->text,   &d->fill_down,  &d->warnings,
 		                  &d->kept_answers, &d->traits, &d->suggestions };
 	const struct import_request *request = basis->request;
+	const struct mapping *declined = NULL;
 	bool affects_pay;
 
 	*d = (struct draft){
@@ -243,10 +244,12 @@ void proposal_make(const struct profile *profile, const struct draft_basis *basi
 		buf_init(buffers[i], arena);
 	column_picks_apply(d);
 	unused_settle_row_numbers(d);
-	if (!vendor_propose(d)) {
+	if (!vendor_propose(d, &declined)) {
 		buf_printf(&d->settings, "format = %d\ndoubts = stop\n", MAPPING_FORMAT);
 		documents_propose(d);
 	}
+	if (declined)
+		vendor_add_assumptions(d, declined);
 	if (!d->source.len)
 		put_settings(d, request);
 	affects_pay = d->document <= DOCUMENT_ACTIVITIES;

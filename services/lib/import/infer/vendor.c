@@ -223,6 +223,25 @@ static void put_title_condition(struct draft *d, const struct mapping *format)
 		buf_printf(&d->settings, "otherwise = %.*s\n", STR_ARG(format->title_advice));
 }
 
+/* The lines follow the first section's heading, so that no `where` line restricts them. */
+void vendor_add_assumptions(struct draft *d, const struct mapping *format)
+{
+	const struct section *s = format->sections;
+	struct str rest, heading;
+
+	if (d->basis.is_inherited || d->document > DOCUMENT_CREDIT_NOTES ||
+	    !str_starts(buf_str(&d->text), STR("\n[")))
+		return;
+	rest = arena_str(d->arena, str_from(buf_str(&d->text), 1));
+	heading = str_split(&rest, '\n');
+	d->text.len = heading.len + strlen("\n\n");
+	for (const struct filter *f = s->filters; f < s->filters + s->filter_count; f++)
+		if (section_always_assumes(s, f) && !review_assumption(d, format, f))
+			buf_printf(&d->text, "assume = %.*s if there is no {%.*s}\n",
+			           STR_ARG(f->advice), STR_ARG(f->subject->text));
+	buf_put(&d->text, rest);
+}
+
 static void put_format(struct draft *d, const struct mapping *format, struct str text)
 {
 	const char *seller = NULL;
@@ -259,7 +278,7 @@ static void parse_format(const struct draft *d, const struct embedded_text *text
 }
 
 /* A vendor can have formats for fuller and sparser exports. The most specific one applies. */
-bool vendor_propose(struct draft *d)
+bool vendor_propose(struct draft *d, const struct mapping **declined)
 {
 	struct mapping *format = arena_alloc(d->profile.arena, sizeof(*format));
 	const struct embedded_text *best = NULL;
@@ -280,6 +299,7 @@ bool vendor_propose(struct draft *d)
 	parse_format(d, best, format);
 	if (!is_chosen(d, best->name, format)) {
 		put_title_condition(d, format);
+		*declined = format;
 		return false;
 	}
 	draft_trait(d, best->name, true);

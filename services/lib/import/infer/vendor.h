@@ -7,10 +7,14 @@
 #define TALLY_IMPORT_VENDOR_H
 
 #include "services/lib/import/infer/draft.h"
+#include "services/lib/import/mapping/mapping.h"
 
 #define ASSUMPTION_PREFIX "assume." /* This starts the ID of a question about a missing column. */
 
-/* Returns false, and writes nothing, if no format applies. */
-bool vendor_propose(struct draft *);
+/* Returns false, and writes nothing, if no format applies.
+ * Sets *declined to a format that has the file's headings, but is not used. */
+bool vendor_propose(struct draft *, const struct mapping **declined);
+/* Adds the assumptions of that format to the general proposal, which lacks the same columns. */
+void vendor_add_assumptions(struct draft *, const struct mapping *format);
 
 #endif

@@ -51,8 +51,9 @@ struct rc titles_check(struct import_input *input, struct source *source)
 	                         "the mapping does not expect \"%.*s\" in a title or footer%s%s",
 	                         STR_ARG(found), advice.len ? ": " : "",
 	                         advice.len ? advice.ptr : "");
-	/* The general proposal of earlier releases accepted such a file. */
-	if (mapping->is_proposed && !mapping->identified_by.len) {
+	/* Earlier releases accepted such a file, so a script without a mapping must not stop. */
+	if (mapping->is_proposed &&
+	    !(mapping->identified_by.len && input->context->request->shows_review)) {
 		findings_warning(input->context->findings, source->name, "%.*s", STR_ARG(message));
 		return OK;
 	}

@@ -187,6 +187,10 @@ static struct str read_state(const struct row *row)
 		return STR("won");
 	if (has_stage(row, FLD_LOST_STAGES, STR(DEFAULT_LOST_STAGES)))
 		return STR("lost");
+	if (!row->values[FLD_STAGE])
+		findings_warning(row->context->findings, row->link->binding->source->name,
+		                 "deals with an empty stage count as open: fill in the stage of "
+		                 "each deal that is won or lost");
 	/* If won deals are also orders, the bridge lists the stages that do not count. */
 	if (row->values[FLD_STAGE] && !row->values[FLD_WON_STAGES] &&
 	    !row->link->binding->source->in_bridge[BRIDGE_SALES])
