@@ -33,21 +33,22 @@ set(TALLY_TESTS_FIRST conformance/broker_trouble integration/add_a_worker integr
 set(TALLY_TESTS_SLOW conformance/broker_trouble integration/add_a_worker integration/archive_orders
     integration/audit integration/backfill integration/backup integration/backup_released
     integration/backup_series integration/campaign_results integration/close_preview
-    integration/cluster integration/compose integration/corrected_prizes integration/ctl_explain
-    integration/ctl_repair integration/dashboard_balances integration/dashboard_browser
-    integration/dashboard_earnings integration/dashboard_revocation integration/demo
-    integration/docs_alerts integration/docs_balances integration/docs_campaigns
-    integration/docs_company_data integration/docs_deploy integration/docs_outputs
-    integration/docs_payroll integration/docs_pipeline integration/docs_publish
-    integration/docs_reading_redis integration/doctor_causes integration/environment_brokers
-    integration/environment_clock integration/environment_commits integration/environment_redis
-    integration/environment_topics integration/explanations integration/fault_matrix
-    integration/first_payroll integration/growth integration/hand_over integration/import
-    integration/import_daily integration/import_doubts integration/import_records
-    integration/import_workbooks integration/indexes integration/intake_replicas
-    integration/kafka_restored integration/kpis integration/ladder_50k integration/ladder_digests
-    integration/ladder_three integration/large_downloads integration/late_amounts integration/manual
-    integration/marketing integration/membership integration/office integration/order_lines_tools
+    integration/closing_pay_contests integration/cluster integration/compose
+    integration/corrected_prizes integration/ctl_explain integration/ctl_repair
+    integration/dashboard_balances integration/dashboard_browser integration/dashboard_earnings
+    integration/dashboard_revocation integration/demo integration/docs_alerts
+    integration/docs_balances integration/docs_campaigns integration/docs_company_data
+    integration/docs_deploy integration/docs_outputs integration/docs_payroll
+    integration/docs_pipeline integration/docs_publish integration/docs_reading_redis
+    integration/doctor_causes integration/environment_brokers integration/environment_clock
+    integration/environment_commits integration/environment_redis integration/environment_topics
+    integration/explanations integration/fault_matrix integration/first_payroll integration/growth
+    integration/hand_over integration/import integration/import_daily integration/import_doubts
+    integration/import_records integration/import_review integration/import_workbooks
+    integration/indexes integration/intake_replicas integration/kafka_restored integration/kpis
+    integration/ladder_50k integration/ladder_digests integration/ladder_three
+    integration/large_downloads integration/late_amounts integration/manual integration/marketing
+    integration/membership integration/office integration/order_lines_tools
     integration/out_of_memory integration/plan_corpus integration/plan_editor integration/poison
     integration/power_cut integration/producers integration/prometheus integration/redis_cluster
     integration/redis_emptied integration/redis_resharding integration/redis_sentinel
