@@ -244,12 +244,13 @@ def an_assumption_warns_until_it_is_reviewed(im):
         im.rejects(f"[orders]\nassume = {line}", "write an assumption", data=deals)
 
 
-def a_title_or_footer_can_rule_out_a_report(im):
+def an_unexpected_title_or_footer_causes_a_warning(im):
     accrual = sample("quickbooks")
     saved = im.pays(None, {"Bo": 67}, data=re.sub("Birch|Garden", "Cash Basis", accrual))
     for data in (accrual.replace("Accrual", "Cash"), accrual.replace("Detail", "\nCASH BASIS")):
-        im.rejects(saved["proposed_mapping"], "export it on the accrual basis", data=data)
-        must("on the accrual basis" in im.pays(None, {"Bo": 67}, data=data)["stderr"], data)
+        for mapping in (None, saved["proposed_mapping"]):
+            must("on the accrual basis" in im.pays(mapping, {"Bo": 67}, data=data)["stderr"], data)
+    must("on the accrual basis" not in saved["stderr"], saved["stderr"])
     im.rejects("expect = {A} is b", "move this line into a section", data=accrual)
 
 
@@ -356,7 +357,7 @@ if __name__ == "__main__":
         each_vendor_sample_has_its_totals,
         a_missing_column_never_changes_pay_silently,
         an_assumption_warns_until_it_is_reviewed,
-        a_title_or_footer_can_rule_out_a_report,
+        an_unexpected_title_or_footer_causes_a_warning,
         a_format_stops_at_rows_that_it_would_misread,
         a_format_reads_tax_currencies_and_payments,
         a_customized_export_gets_the_general_proposal,

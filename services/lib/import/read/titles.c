@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/import/read/titles.h"
 
-#include "common/base/message_text.h"
 #include "services/lib/import/read/layout.h"
 
 #define MAX_FOOTER_CELLS 3 /* A row with more filled cells belongs to the table. */
@@ -41,21 +40,14 @@ static struct rc search_source(struct import_input *input, struct source *source
 struct rc titles_check(struct import_input *input, struct source *source)
 {
 	const struct mapping *mapping = source->mapping;
-	struct str found = STR(""), advice = mapping->title_advice, message;
+	struct str found = STR(""), advice = mapping->title_advice;
 
 	if (mapping->unexpected_titles.len)
 		TRY(search_source(input, source, &found));
-	if (!found.len)
-		return OK;
-	message = message_printf(input->context->batch,
-	                         "the mapping does not expect \"%.*s\" in a title or footer%s%s",
-	                         STR_ARG(found), advice.len ? ": " : "",
-	                         advice.len ? advice.ptr : "");
-	/* Earlier releases accepted such a file, so a script without a mapping must not stop. */
-	if (mapping->is_proposed &&
-	    !(mapping->identified_by.len && input->context->request->shows_review)) {
-		findings_warning(input->context->findings, source->name, "%.*s", STR_ARG(message));
-		return OK;
-	}
-	return rc_fail(RC_DATA, "%.*s", STR_ARG(message));
+	if (found.len)
+		findings_warning(input->context->findings, source->name,
+		                 "the mapping does not expect \"%.*s\" in a title or footer%s%s",
+		                 STR_ARG(found), advice.len ? ": " : "",
+		                 advice.len ? advice.ptr : "");
+	return OK;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Checks the lines above and below a report's table, which can reveal that its rows do not mean
- * what the mapping presupposes. A text that the mapping rules out is RC_DATA, or a warning if an
- * earlier release accepted the request.
+ * what the mapping presupposes. A text that the mapping rules out causes only a warning, because
+ * earlier releases accepted such reports.
  */
 #ifndef TALLY_IMPORT_TITLES_H
 #define TALLY_IMPORT_TITLES_H
