@@ -44,18 +44,18 @@ set(TALLY_TESTS_SLOW conformance/broker_trouble integration/add_a_worker integra
     integration/environment_commits integration/environment_redis integration/environment_topics
     integration/explanations integration/fault_matrix integration/first_payroll integration/growth
     integration/hand_over integration/import integration/import_daily integration/import_doubts
-    integration/import_records integration/import_review integration/import_workbooks
-    integration/indexes integration/intake_replicas integration/kafka_restored integration/kpis
-    integration/ladder_50k integration/ladder_digests integration/ladder_three
-    integration/large_downloads integration/late_amounts integration/manual integration/marketing
-    integration/membership integration/office integration/order_lines_tools
-    integration/out_of_memory integration/plan_corpus integration/plan_editor integration/poison
-    integration/power_cut integration/producers integration/prometheus integration/redis_cluster
-    integration/redis_emptied integration/redis_resharding integration/redis_sentinel
-    integration/released_scripts integration/released_state integration/reports
-    integration/scorecard_pay integration/strained integration/stuck_client integration/tls
-    integration/try integration/upgrade integration/upgrade_producers integration/window_changes
-    sim/longer sim/model sim/places tidy/ci tidy/javascript)
+    integration/import_records integration/import_workbooks integration/indexes
+    integration/intake_replicas integration/kafka_restored integration/kpis integration/ladder_50k
+    integration/ladder_digests integration/ladder_three integration/large_downloads
+    integration/late_amounts integration/manual integration/marketing integration/membership
+    integration/office integration/order_lines_tools integration/out_of_memory
+    integration/plan_corpus integration/plan_editor integration/poison integration/power_cut
+    integration/producers integration/prometheus integration/redis_cluster integration/redis_emptied
+    integration/redis_resharding integration/redis_sentinel integration/released_scripts
+    integration/released_state integration/reports integration/scorecard_pay integration/strained
+    integration/stuck_client integration/tls integration/try integration/upgrade
+    integration/upgrade_producers integration/window_changes sim/longer sim/model sim/places tidy/ci
+    tidy/javascript)
 
 function(tally_test_properties test level)
   set(label ${level})
