@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -23,6 +24,7 @@ from datetime import date, datetime, timedelta, timezone
 from pathlib import Path
 from socket import gethostname
 from typing import Iterator
+from zoneinfo import ZoneInfo
 
 import ctl
 from browser import BACKSPACE, ENTER, TAB, WAIT_S, Browser, quoted
@@ -42,6 +44,7 @@ FIRST, GOAL, DRAW = 40000, 100000, 300000  # what the newcomer sells, should sel
 LIVE = 2000              # events that come while the page is open; the others are there before
 RATE = 60                # events a second
 DAYS = 90                # of the sample; its last day is today
+ZONE = ZoneInfo("Asia/Shanghai")
 CLICKS_MOST = 3
 SHARDS = 2
 SCREENSHOTS = os.environ.get("TALLY_TEST_SCREENSHOTS")
@@ -351,7 +354,7 @@ def amounts(browser: Browser, head: str) -> list[int]:
 def newcomer(records: list[dict]) -> Iterator[dict]:
     """Is paid by another plan: for customers brought to others, more above the month's target, and
     a draw."""
-    now = datetime.now(timezone.utc)
+    now = datetime.now(ZONE)
     team = next(record["unit_id"] for record in records if record["kind"] == "team")
     yield {"kind": "person", "payee_id": NEWCOMER, "name": "Newcomer", "team_id": team, "level": 9}
     yield {"kind": "plan", "plan_id": "newcomers", "version": 1,
@@ -371,6 +374,8 @@ def newcomer(records: list[dict]) -> Iterator[dict]:
 def with_more_pay(records: list[dict]) -> list[dict]:
     """A tier that nobody has reached, a contest, and somebody who is paid in other ways."""
     for record in records:
+        if record["kind"] == "target":  # The sample can start in the previous year.
+            record["rows"] += [{**row, "year": row["year"] + 1} for row in record["rows"]]
         if record["kind"] == "plan":
             record["components"] = [{
                 "component_id": "record", "on": "collected", "window": "month",
@@ -379,6 +384,21 @@ def with_more_pay(records: list[dict]) -> list[dict]:
     return [*records, *newcomer(records), {
         "kind": "contest", "contest_id": "top-seller", "measure": "collected",
         "entrants": "payees", "period": "month", "prizes": [150000, 50000]}]
+
+
+def fill_current_month(events: Path, now: datetime) -> None:
+    """Compresses the last 31 days into the month to date, and stretches the days before them.
+    The current month then has enough sales and refunds even on its first day."""
+    first = now.astimezone(ZONE).replace(day=1, hour=0, minute=0, second=0, microsecond=0)
+    start, split = now - timedelta(DAYS), now - timedelta(31)
+
+    def move(match: re.Match[bytes]) -> bytes:
+        at = datetime.fromisoformat(match[0].decode())
+        anchor = start if at < split else now
+        moved = anchor + (first - anchor) * ((at - anchor) / (split - anchor))
+        return moved.isoformat(timespec="milliseconds").encode()
+
+    events.write_bytes(re.sub(rb'(?<="time":")[^"]+', move, events.read_bytes()))
 
 
 class Company:
@@ -392,6 +412,7 @@ class Company:
                  str(LEADS), "--out", str(self.events), "--days", str(DAYS),
                  "--from", str(now.date() - timedelta(DAYS - 1)),
                  "--until", f"{now:%Y-%m-%dT%H:%M:%SZ}")
+        fill_current_month(self.events, now)
         company = Path(f"{self.events}.reference.json")
         company.write_text(json.dumps(with_more_pay(json.loads(company.read_text()))))
         tallyctl(self.place, "topics", "create", "--partitions", str(SHARDS), "--reference",
@@ -460,9 +481,12 @@ def must_answer_questions(reader: Reader, company: Company, stage: Stage) -> Non
     best = reader.browser.until(lambda: row if "name" in (row := json_of(
         "boards", "collected", "company", "all", month)["rows"][0]) else None, "nobody has a name")
     name = best["name"]
-    visit.ask(sees=(" target", "Today so far", rounded(TODAY + FIRST)))
+    day = json_of("live")["day"]["period"]
+    collected = company.sales("company", "all", day)["collected"]
+    must(collected >= TODAY + FIRST, f"only {collected} was collected today")
+    visit.ask(sees=(" target", "Today so far", rounded(collected)))
     today = [row for row in json_of("targets", "company", "all")["rows"]
-             if row["measure"] == "collected" and row["period"] == json_of("live")["day"]["period"]]
+             if row["measure"] == "collected" and row["period"] == day]
     if today:  # a working day
         visit.ask(sees=(f"of the {rounded(today[0]['target'])} daily target",))
     visit.ask(f"{name} {best['id']}", "Earnings", sees=("Earned in", "Newest first"))
