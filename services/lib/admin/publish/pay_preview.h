@@ -14,7 +14,7 @@ struct pay_preview {
 	/* If present, the changes assume a recalculation of the orders since this date. */
 	struct str recalculate_since;
 	struct str suggested_since; /* This equivalent start is the one that messages name. */
-	bool recalculate_units; /* The recalculation must also update teams and managers. */
+	bool recalculate_units;     /* The recalculation must also update teams and managers. */
 	/* If present, pay could not be calculated for this reason. Publishing needs neither Redis
 	 * nor the workers, so this is not a failure. */
 	struct str error;

@@ -136,7 +136,7 @@ static void report_assumption(const struct row *row, const struct filter *filter
 		findings_warning(
 			row->context->findings, binding->source->name,
 			"there is no column \"%.*s\", so the import assumes that %.*s: export the "
-		        "column, or delete the assume line from a saved mapping",
+			"column, or delete the assume line from a saved mapping",
 			STR_ARG(heading), STR_ARG(filter->advice));
 }
 
