@@ -96,7 +96,7 @@ static struct rc start(const struct reference_set *set, const struct reference_s
 	return close_preview_start(&request, out);
 }
 
-/* The start that the warning about backdated records names is used if it covers every order. */
+/* Suggests the same date as the warning about backdated records, if it covers every order. */
 static struct str suggested_since(const struct comparison *s, struct str first_order_date)
 {
 	const struct reference_set *set = s->set;

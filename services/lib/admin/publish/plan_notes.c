@@ -69,7 +69,7 @@ static void put_examples(const struct notes *t, const struct plan_defined *plan,
 	for (uint32_t i = 0; i < plan->rows.count && i < MAX_EXAMPLES; i++) {
 		const struct plan_defined_row *row = &plan->rows.items[i];
 
-		/* A level that is paid for something else, such as its team's sales, is omitted. */
+		/* Omit examples that pay nothing, as for a level that earns only overrides. */
 		if (!plan_month_pays(plan, row, on, amount_minor, &pays_minor) || !pays_minor)
 			continue;
 		message_append(t->out,

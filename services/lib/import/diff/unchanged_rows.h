@@ -48,7 +48,7 @@ struct rc unchanged_rows_find(struct baseline *, struct unchanged_rows *out);
 struct order_counts unchanged_rows_in(const struct unchanged_rows *, struct order_scope);
 /* Keeps the pending orders that an earlier mapping reproduces. */
 struct rc unchanged_rows_keep(struct unchanged_rows *, struct str text, struct order_scope);
-/* Settles the pending orders with unknown answers, which either follow the files or are held. */
+/* Marks differing orders whose original columns are unknown as kept (if `holds`) or updated. */
 struct doubtful_orders unchanged_rows_decide(struct unchanged_rows *, bool holds);
 /* Counts the stored orders that a mapping reproduces. */
 struct rc unchanged_rows_count(const struct unchanged_rows *, struct str text, struct order_scope,
