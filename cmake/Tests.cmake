@@ -32,9 +32,9 @@ set(TALLY_TESTS_FIRST conformance/broker_trouble integration/add_a_worker integr
 # browsers, the guides other than the quickstart, and long surveys. They have the label slow_LEVEL.
 set(TALLY_TESTS_SLOW conformance/broker_trouble integration/add_a_worker integration/archive_orders
     integration/audit integration/backfill integration/backup integration/backup_released
-    integration/backup_series integration/campaign_results integration/close_preview
-    integration/closing_pay_contests integration/cluster integration/compose
-    integration/corrected_prizes integration/ctl_explain integration/ctl_repair
+    integration/backup_series integration/browser_clicks integration/campaign_results
+    integration/close_preview integration/closing_pay_contests integration/cluster
+    integration/compose integration/corrected_prizes integration/ctl_explain integration/ctl_repair
     integration/dashboard_balances integration/dashboard_browser integration/dashboard_earnings
     integration/dashboard_revocation integration/demo integration/docs_alerts
     integration/docs_balances integration/docs_campaigns integration/docs_company_data

@@ -7,6 +7,7 @@ always for a condition. Standard library only.
 from __future__ import annotations
 
 import base64
+import contextlib
 import http.client
 import json
 import os
@@ -45,6 +46,33 @@ const one = document.querySelector(arguments[0]);
 one.scrollIntoView({ block: "center" });
 const { left, top, width, height } = one.getBoundingClientRect();
 return [left + width * arguments[1], top + height / 2].map(Math.round);
+"""
+
+# WebDriver clicks at the position that it measured earlier, even if the page has changed since.
+# This guard discards a click that misses its element, so that the click can safely be repeated. A
+# click is complete once the element receives it, or once the page acts on the button press.
+GUARD_CLICK = """
+const element = arguments[0], listening = new AbortController();
+let missed = false, press;
+function check(event) {
+	if (!event.isTrusted || press?.defaultPrevented)
+		return;
+	missed ||= !element.contains(event.target);
+	if (missed) {
+		event.preventDefault();
+		event.stopImmediatePropagation();
+	} else if (event.type === "mousedown") {
+		press = event;
+	} else if (event.type === "click") {
+		listening.abort();
+	}
+}
+for (const type of ["pointerdown", "mousedown", "pointerup", "mouseup", "click"])
+	addEventListener(type, check, { capture: true, signal: listening.signal });
+window.endClickGuard = () => {
+	listening.abort();
+	return missed;
+};
 """
 
 AXE = Path(os.environ.get("TALLY_CACHE") or Path(
@@ -215,12 +243,21 @@ class Browser:
         found = self.of("/elements", {"using": "xpath", "value": xpath})
         return [one[ELEMENT] for one in found]
 
+    def try_click(self, element: str) -> bool:
+        """Returns False if the element moved away, in which case nothing was clicked."""
+        missed = False
+        self.run(GUARD_CLICK, {ELEMENT: element})
+        try:
+            self.of(f"/element/{element}/click")
+        finally:
+            with contextlib.suppress(Gone):  # The click may have opened another page.
+                missed = self.run("return window.endClickGuard?.()")
+        return not missed
+
     def click_at(self, xpath: str) -> None:
         def once() -> bool:
             found = self.elements(xpath)
-            if found:
-                self.of(f"/element/{found[0]}/click")
-            return bool(found)
+            return bool(found) and self.try_click(found[0])
         self.until(once, lambda: f"nothing to click at {xpath}:\n{self.text()[:1500]}")
 
     def click(self, words: str, inside: str = "//body") -> None:
