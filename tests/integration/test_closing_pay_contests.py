@@ -26,7 +26,7 @@ def person(name, **fields):
 
 
 def company():
-    yield ctl.PEOPLE[0]
+    yield ctl.PEOPLE[0] | {"boards": {"measures": ["commission"], "periods": ["month"]}}
     yield {"kind": "team", "unit_id": "t", "manager_id": "stayer"}
     yield {"kind": "kpi", "kpi_id": "service", "period": "month"}
     for level, (name, rules) in enumerate(RULES.items(), 1):
@@ -64,14 +64,20 @@ def send(stage, place, *sent):
     ctl.settle(place)
 
 
+def standings(dashboard, month):
+    return {row["contest_id"]: [(one["id"], one["score"]) for one in row["ranks"]]
+            for row in dashboard.json("contests", month)["rows"]}
+
+
 def check_open_months(stage, place):
     """February's score decides the quarter while both February and March are open."""
     dashboard = Dashboard(place, stage.logs, **{"dashboard.kafka": "yes"})
     dashboard.start()
     try:
         dashboard.ready()
-        ranks = {row["contest_id"]: [(one["id"], one["score"]) for one in row["ranks"]]
-                 for row in dashboard.json("contests", "2026-03")["rows"]}
+        ranks = standings(dashboard, "2026-02")  # Its leaderboard is empty, because nobody sold.
+        must(ranks["month"] == [("both", 300_00), ("scored", 300_00)], f"{ranks}")
+        ranks = standings(dashboard, "2026-03")
         must(ranks == {name: one for (name, _), one in RANKS.items()}, f"{ranks}")
         for day, points, paid in ((2, 40, 450_00), (3, 30, 400_00)):
             send(stage, place, kpi("scored", "2026-02", points, day))
