@@ -48,7 +48,8 @@ struct rc unchanged_rows_find(struct baseline *, struct unchanged_rows *out);
 struct order_counts unchanged_rows_in(const struct unchanged_rows *, struct order_scope);
 /* Keeps the pending orders that an earlier mapping reproduces. */
 struct rc unchanged_rows_keep(struct unchanged_rows *, struct str text, struct order_scope);
-/* Marks differing orders whose original columns are unknown as kept (if `holds`) or updated. */
+/* Handles the stored orders that differ from the files and whose original columns are unknown.
+ * They are marked as kept if `holds` is true, and as updated otherwise. */
 struct doubtful_orders unchanged_rows_decide(struct unchanged_rows *, bool holds);
 /* Counts the stored orders that a mapping reproduces. */
 struct rc unchanged_rows_count(const struct unchanged_rows *, struct str text, struct order_scope,
