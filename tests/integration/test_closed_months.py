@@ -239,6 +239,16 @@ def check_settled_prize(company):
     must(amounts(warnings, "changed_award") == {"bob": -5_000_00}, f"{warnings}")
 
 
+def check_target_without_awards(company):
+    company.send(*sale("a", "a", 1_000_00, "01-10"))
+    company.close("01")
+    output = company.publish(target("t", 500_00))
+    must("closed months" not in output, output)
+    company.must_list()
+    output = company.publish(target("t", 600_00), guarantee("a", 200_00, valid_from="2026-01-01"))
+    must("closed months (2026-01)" in output, output)
+
+
 def test():
     with Stage("closed-months") as stage:
         company = Company(
@@ -263,6 +273,9 @@ def test():
             check_incomplete_recounts(company)
             check_doubtful_awards(company)
             check_settled_prize(company)
+        company = Company(stage, team("t"), person("a", "t"), guarantee("a", 100_00))
+        with Fleet(company.place, stage.logs, workers=PAYROLL):
+            check_target_without_awards(company)
 
 
 if __name__ == "__main__":

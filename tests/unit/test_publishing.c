@@ -802,6 +802,21 @@ static void a_row_removed_in_an_earlier_release_stays_removed(void **state)
 	end(&t);
 }
 
+static void backdated_targets_warn_only_if_plans_can_read_them(void **state)
+{
+	struct topic t;
+
+	(void)state;
+	begin(&t);
+	publish(&t, BASE);
+	publish(&t, TARGET("", ROW("spend", "2026")));
+	publish(&t, TARGET("", ROW("leads", "2026")));
+	assert_int_equal(t.warnings.len, 0);
+	publish(&t, TARGET("", ROW("net", "2026")));
+	expect_text(t.warnings, "also applies to earlier sales");
+	end(&t);
+}
+
 static void withdrawn_rows_make_space_in_a_full_target(void **state)
 {
 	struct topic t;
@@ -1046,6 +1061,7 @@ static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(exchange_rates_and_costs_are_read_from_csv),
 	cmocka_unit_test(targets_are_removed_only_explicitly),
 	cmocka_unit_test(a_row_removed_in_an_earlier_release_stays_removed),
+	cmocka_unit_test(backdated_targets_warn_only_if_plans_can_read_them),
 	cmocka_unit_test(withdrawn_rows_make_space_in_a_full_target),
 	cmocka_unit_test(a_plan_history_can_be_published_and_corrected),
 	cmocka_unit_test(unexpected_pay_gets_a_warning),

@@ -683,6 +683,7 @@ static struct past find_past(const struct catalog *catalog, const struct documen
                              int64_t now_ms, enum past_effect effect)
 {
 	struct past past = { .since_ms = now_ms };
+	int year = civil_from_days(zone_history_day(&document->zones, now_ms)).year;
 
 	for (unsigned i = 0; i < document->count; i++) {
 		const struct definition *d = &document->definitions[i];
@@ -691,9 +692,7 @@ static struct past find_past(const struct catalog *catalog, const struct documen
 		if (d->unchanged || d->repeated || past_effect_of(d->kind) != effect ||
 		    !chain_published(chain).newest || d->from_ms >= now_ms)
 			continue;
-		if (effect == PAST_REPRICED &&
-		    target_omits_years(
-			    d, 0, civil_from_days(zone_history_day(&document->zones, now_ms)).year))
+		if (effect == PAST_REPRICED && target_omits_years(d, 0, year, true))
 			continue;
 		past.first = past.first ? past.first : d;
 		past.since_ms = d->from_ms < past.since_ms ? d->from_ms : past.since_ms;

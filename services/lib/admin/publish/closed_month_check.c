@@ -38,6 +38,29 @@ static void add_warnings(struct reference_set *set, const struct reference_snaps
 			STR_ARG(buf_str(&others)));
 }
 
+/* Draws do not depend on targets, so a changed target matters only with awards or scores. */
+static bool uses_targets(const struct reference_store *store)
+{
+	return reference_store_has_awards(store) ||
+	       reference_plans_use(&(struct reference){ .store = store, .pin = INT64_MAX },
+	                           USE_OWN_SCORE | USE_TEAM_SCORE, str_of(NULL, 0));
+}
+
+/* Adds either the targets or all other records. */
+static void add_records(const struct reference_set *set, bool targets,
+                        struct reference_store *store)
+{
+	struct document part = set->document;
+
+	part.definitions =
+		arena_alloc(set->session->memory, part.count * sizeof(*part.definitions));
+	part.count = 0;
+	FOR_EACH_N (const struct definition, d, set->document.definitions, set->document.count)
+		if ((d->kind->defined_type == &target_defined_type) == targets)
+			part.definitions[part.count++] = *d;
+	pay_preview_add_records(&part, store);
+}
+
 struct rc closed_month_check(struct reference_set *set)
 {
 	struct session *session = set->session;
@@ -48,11 +71,10 @@ struct rc closed_month_check(struct reference_set *set)
 	TRY(snapshot_read(session->cluster,
 	                  connection_topic(session->config, "reference", session->memory),
 	                  &snapshot));
-	pay_preview_add_records(&set->document, snapshot->store);
-	if (reference_store_has_awards(snapshot->store) ||
-	    reference_store_has_draws(snapshot->store) ||
-	    reference_plans_use(&(struct reference){ .store = snapshot->store, .pin = INT64_MAX },
-	                        USE_OWN_SCORE | USE_TEAM_SCORE, str_of(NULL, 0)))
+	add_records(set, false, snapshot->store);
+	if (uses_targets(snapshot->store))
+		add_records(set, true, snapshot->store);
+	if (uses_targets(snapshot->store) || reference_store_has_draws(snapshot->store))
 		add_warnings(set, snapshot);
 	snapshot_free(snapshot);
 	return OK;
