@@ -22,7 +22,7 @@ const struct flag audit_flags[] = {
 
 static struct rc read_time(const struct invocation *invocation, const char *flag, int64_t *out_ms)
 {
-	struct str text = str_from_c(invocation_text(invocation, flag));
+	struct str text = invocation_str(invocation, flag);
 	int32_t day;
 
 	if (!text.ptr || dlq_time_parse(text, out_ms))
@@ -51,8 +51,8 @@ static struct rc read_filter(const struct invocation *invocation, struct audit_f
 {
 	*out = (struct audit_filter){
 		.until_ms = INT64_MAX,
-		.actor = str_from_c(invocation_text(invocation, "--actor")),
-		.action = str_from_c(invocation_text(invocation, "--action")),
+		.actor = invocation_str(invocation, "--actor"),
+		.action = invocation_str(invocation, "--action"),
 	};
 	TRY(read_time(invocation, "--since", &out->since_ms));
 	TRY(read_time(invocation, "--until", &out->until_ms));

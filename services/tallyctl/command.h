@@ -82,12 +82,14 @@ extern const struct command commands[];
 bool invocation_has(const struct invocation *, const char *flag);
 /* A flag's value (the last one given), or NULL. */
 const char *invocation_text(const struct invocation *, const char *flag);
+/* Returns the same value as a string, which is absent if the flag was not given. */
+struct str invocation_str(const struct invocation *, const char *flag);
 /* A flag with a whole number, or the fallback; RC_USAGE outside least..most. */
 struct rc invocation_int(const struct invocation *, const char *flag, int64_t least, int64_t most,
                          int64_t fallback, int64_t *out);
 /* Reads --timeout, in seconds, and makes the session retry for that long. */
-struct rc invocation_timeout(const struct invocation *, int64_t minimum, int64_t fallback,
-                             int64_t *out);
+struct rc invocation_timeout(const struct invocation *, int64_t minimum_s, int64_t fallback_s,
+                             int64_t *out_ms);
 /* The worker of --worker, NULL without it; RC_USAGE where there is none of that name. */
 struct rc invocation_worker(const struct invocation *, const struct worker **out);
 /* RC_USAGE where there are words but the command takes none. */

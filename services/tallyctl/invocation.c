@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/timestamp.h"
 #include "common/host/describe.h"
 #include "services/lib/table/visible.h"
 #include "services/tallyctl/command.h"
@@ -24,6 +25,11 @@ const char *invocation_text(const struct invocation *invocation, const char *fla
 		if (strcmp(invocation->values[i].flag, flag) == 0)
 			value = invocation->values[i].value ? invocation->values[i].value : "";
 	return value;
+}
+
+struct str invocation_str(const struct invocation *invocation, const char *flag)
+{
+	return str_from_c(invocation_text(invocation, flag));
 }
 
 bool invocation_has(const struct invocation *invocation, const char *flag)
@@ -45,11 +51,15 @@ struct rc invocation_int(const struct invocation *invocation, const char *flag, 
 	return OK;
 }
 
-struct rc invocation_timeout(const struct invocation *invocation, int64_t minimum, int64_t fallback,
-                             int64_t *out)
+struct rc invocation_timeout(const struct invocation *invocation, int64_t minimum_s,
+                             int64_t fallback_s, int64_t *out_ms)
 {
-	TRY(invocation_int(invocation, "--timeout", minimum, MAX_TIMEOUT_S, fallback, out));
-	session_retry_for(invocation->session, *out * 1000);
+	int64_t seconds;
+
+	TRY(invocation_int(invocation, "--timeout", minimum_s, MAX_TIMEOUT_S, fallback_s,
+	                   &seconds));
+	*out_ms = seconds * MS_PER_SECOND;
+	session_retry_for(invocation->session, *out_ms);
 	return OK;
 }
 

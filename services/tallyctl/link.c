@@ -246,7 +246,7 @@ static struct rc run_issue(struct invocation *invocation)
 	struct str base = str_from_c(invocation->config->dashboard_url), name = { 0 }, key = { 0 };
 	struct web_pass pass = { .pay = invocation_has(invocation, "--pay"),
 		                 .issued_ms = system_wall_ms(),
-		                 .holder_id = str_from_c(invocation_text(invocation, "--holder")) };
+		                 .holder_id = invocation_str(invocation, "--holder") };
 	struct str token, link_id;
 	int64_t days;
 

@@ -47,7 +47,7 @@ static struct rc run(const struct invocation *invocation, int64_t until_ms)
 	if (invocation->word_count != 1)
 		return rc_fail(RC_USAGE, "one KEY is required: tallyctl alerts lists the keys");
 	item.alert_key = str_from_c(invocation->words[0]);
-	item.by = str_from_c(invocation_text(invocation, "--by"));
+	item.by = invocation_str(invocation, "--by");
 	if (!item.by.len)
 		return rc_fail(RC_USAGE, "--by ID is required: pass your user ID");
 	request.preview = invocation_has(invocation, "--dry-run");

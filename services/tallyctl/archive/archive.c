@@ -55,7 +55,7 @@ struct archiving {
 
 static struct rc read_age(struct archiving *a)
 {
-	struct str text = str_from_c(invocation_text(a->invocation, "--older-than"));
+	struct str text = invocation_str(a->invocation, "--older-than");
 	int64_t days;
 
 	if (a->restores && text.ptr)

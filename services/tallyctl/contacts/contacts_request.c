@@ -32,7 +32,7 @@ struct request_command {
 
 static struct rc read_id(const struct request_command *r, const char *flag, struct str *out)
 {
-	*out = str_from_c(invocation_text(r->invocation, flag));
+	*out = invocation_str(r->invocation, flag);
 	return out->ptr ? rc_within(words_check(*out), "%s", flag) : OK;
 }
 
@@ -233,10 +233,10 @@ static struct rc run(struct request_command *r)
 {
 	const char *workbook = invocation_text(r->invocation, "--xlsx");
 	bool resume = invocation_has(r->invocation, "--id");
-	int64_t timeout_s;
+	int64_t timeout_ms;
 	struct rc rc;
 
-	TRY(invocation_timeout(r->invocation, 1, TIMEOUT_S, &timeout_s));
+	TRY(invocation_timeout(r->invocation, 1, TIMEOUT_S, &timeout_ms));
 	if (workbook && strcmp(workbook, "-") == 0 && r->invocation->json)
 		return rc_fail(RC_USAGE, "--json and --xlsx -: use one, or write to a file");
 	TRY(read_terms(r));
@@ -247,7 +247,7 @@ static struct rc run(struct request_command *r)
 	/* The ID is printed first, so that an interrupted run can be resumed. */
 	fprintf(stderr, "requesting %u contacts; if interrupted, continue with --id %.*s\n",
 	        r->recipients.count, STR_ARG(r->requester.id));
-	rc = requester_run(&r->requester, resume, timeout_s * MS_PER_SECOND);
+	rc = requester_run(&r->requester, resume, timeout_ms);
 	TRY(rc_within(rc, "%u of %u requests are answered; continue with --id %.*s",
 	              r->requester.answered, r->recipients.count, STR_ARG(r->requester.id)));
 	count_answers(r);

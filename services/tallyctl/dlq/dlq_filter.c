@@ -8,7 +8,7 @@
 
 static struct rc read_time(const struct invocation *invocation, const char *flag, int64_t *out)
 {
-	struct str text = str_from_c(invocation_text(invocation, flag));
+	struct str text = invocation_str(invocation, flag);
 
 	if (!text.ptr || dlq_time_parse(text, out))
 		return OK;

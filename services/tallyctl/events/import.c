@@ -44,7 +44,7 @@ static struct rc read_trial(const struct invocation *invocation, struct import_t
 	struct decimal percent = { .digits = 5, .percent = true };
 
 	out->enabled = invocation_has(invocation, "--trial");
-	out->currency = str_from_c(invocation_text(invocation, "--currency"));
+	out->currency = invocation_str(invocation, "--currency");
 	out->timezone = str_from_c(zone ? zone : "UTC");
 	if (!out->enabled && (rate || zone || out->currency.ptr))
 		return rc_fail(RC_USAGE, "--currency, --timezone and --rate require --trial");
@@ -86,18 +86,16 @@ struct rc import_read_options(const struct invocation *invocation, struct import
 	out->encoding = invocation_text(invocation, "--encoding");
 	out->hash_key_file = invocation_text(invocation, "--hash-key-file");
 	out->skip_invalid = invocation_has(invocation, "--skip-invalid");
-	out->answers = str_from_c(invocation_text(invocation, "--answer"));
-	out->conflicts = str_from_c(invocation_text(invocation, "--conflicts"));
-	out->missing = str_from_c(invocation_text(invocation, "--missing"));
-	out->exports = str_from_c(invocation_text(invocation, "--exports"));
-	out->covers = str_from_c(invocation_text(invocation, "--covers"));
+	out->answers = invocation_str(invocation, "--answer");
+	out->conflicts = invocation_str(invocation, "--conflicts");
+	out->missing = invocation_str(invocation, "--missing");
+	out->exports = invocation_str(invocation, "--exports");
+	out->covers = invocation_str(invocation, "--covers");
 	return OK;
 }
 
 static struct rc read_options(const struct invocation *invocation, struct import_request *out)
 {
-	int64_t timeout_s;
-
 	TRY(check_combinations(invocation));
 	TRY(import_read_options(invocation, out));
 	out->undo = invocation_has(invocation, "--undo");
@@ -111,11 +109,10 @@ static struct rc read_options(const struct invocation *invocation, struct import
 		return rc_fail(RC_USAGE,
 		               "--source requires --undo; a mapping sets the source of an import");
 
-	TRY(invocation_timeout(invocation, 0, DEFAULT_TIMEOUT_S, &timeout_s));
-	out->timeout_ms = timeout_s * MS_PER_SECOND;
+	TRY(invocation_timeout(invocation, 0, DEFAULT_TIMEOUT_S, &out->timeout_ms));
 	out->preview = !invocation_has(invocation, "--yes");
 	out->void_orders = invocation_has(invocation, "--void");
-	out->undo_source = str_from_c(invocation_text(invocation, "--source"));
+	out->undo_source = invocation_str(invocation, "--source");
 	return read_trial(invocation, &out->trial);
 }
 

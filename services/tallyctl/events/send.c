@@ -131,18 +131,18 @@ static void print_invalid(const struct send_result *result, struct arena *arena)
 static struct rc read_options(const struct invocation *invocation, struct send_request *out)
 {
 	const char *decimal = invocation_text(invocation, "--decimal");
-	int64_t timeout_s;
+	int64_t timeout_ms;
 
 	if (invocation->word_count == 0)
 		return rc_fail(RC_USAGE, "missing argument: tallyctl send FILE..., - for stdin");
 	TRY(decimal_separator_read(decimal, &out->counts.decimal_separator));
-	TRY(invocation_timeout(invocation, 1, TIMEOUT_S, &timeout_s));
+	TRY(invocation_timeout(invocation, 1, TIMEOUT_S, &timeout_ms));
 	out->preview = invocation_has(invocation, "--dry-run");
 	if (!out->preview && invocation_has(invocation, "--wait"))
-		out->wait_ms = timeout_s * MS_PER_SECOND;
+		out->wait_ms = timeout_ms;
 	out->counts.encoding = invocation_text(invocation, "--encoding");
-	out->counts.time = str_from_c(invocation_text(invocation, "--time"));
-	out->counts.location_id = str_from_c(invocation_text(invocation, "--location"));
+	out->counts.time = invocation_str(invocation, "--time");
+	out->counts.location_id = invocation_str(invocation, "--location");
 	return date_order_read(invocation_text(invocation, "--dates"), &out->counts.dates);
 }
 

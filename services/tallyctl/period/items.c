@@ -71,14 +71,13 @@ struct rc command_items(struct invocation *invocation)
 		.decision = str_from_c(invocation->word_count ? invocation->words[0] : NULL),
 		.ids.items = arena_alloc(invocation->memory,
 		                         invocation->word_count * sizeof(struct str)),
-		.cause = str_from_c(invocation_text(invocation, "--cause")),
-		.reason = str_from_c(invocation_text(invocation, "--reason")),
+		.cause = invocation_str(invocation, "--cause"),
+		.reason = invocation_str(invocation, "--reason"),
 		.preview = invocation_has(invocation, "--dry-run"),
-		.confirmed_digest = str_from_c(invocation_text(invocation, "--confirm")),
+		.confirmed_digest = invocation_str(invocation, "--confirm"),
 	};
 	struct json json = json_to(invocation->out);
 	struct items_result result;
-	int64_t timeout_s;
 
 	if (!request.decision.ptr &&
 	    (request.reason.ptr || request.preview || request.confirmed_digest.ptr))
@@ -87,8 +86,7 @@ struct rc command_items(struct invocation *invocation)
 		return rc_fail(RC_USAGE, "--confirm cannot be combined with --dry-run");
 	for (unsigned i = 1; i < invocation->word_count; i++)
 		request.ids.items[request.ids.count++] = str_from_c(invocation->words[i]);
-	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_s));
-	request.timeout_ms = timeout_s * MS_PER_SECOND;
+	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &request.timeout_ms));
 	TRY(open_items_run(invocation->session, &request, &result));
 	if (invocation->json) {
 		json_open(&json, '{');

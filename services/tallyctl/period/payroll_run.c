@@ -89,8 +89,8 @@ const struct flag payroll_run_flags[] = {
 struct rc command_payroll_run(struct invocation *invocation)
 {
 	struct pay_run_request request = {
-		.draw_share = str_from_c(invocation_text(invocation, "--draw-share")),
-		.confirmed_digest = str_from_c(invocation_text(invocation, "--confirm")),
+		.draw_share = invocation_str(invocation, "--draw-share"),
+		.confirmed_digest = invocation_str(invocation, "--confirm"),
 		.preview = invocation_has(invocation, "--dry-run"),
 		.export_only = invocation_has(invocation, "--partners") ||
 		               invocation_has(invocation, "--journal"),
@@ -99,7 +99,6 @@ struct rc command_payroll_run(struct invocation *invocation)
 	struct json j = json_to(invocation->out);
 	struct pay_run_result result;
 	const char *path;
-	int64_t timeout_s;
 
 	if (invocation->word_count != 1)
 		return rc_fail(RC_USAGE, "missing argument: tallyctl payroll run ID");
@@ -110,9 +109,8 @@ struct rc command_payroll_run(struct invocation *invocation)
 	if (invocation->json && request.export_only && !path)
 		return rc_fail(RC_USAGE,
 		               "--json lists all advances: omit --partners and --journal");
-	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_s));
+	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &request.timeout_ms));
 	request.run_id = str_from_c(invocation->words[0]);
-	request.timeout_ms = timeout_s * MS_PER_SECOND;
 	TRY(pay_run(invocation->session, &request, &result));
 	if (path || (!request.preview && !invocation->json))
 		TRY(export_file(invocation, &result, path));

@@ -192,21 +192,19 @@ struct rc command_period_close(struct invocation *invocation)
 	struct close_request request = {
 		.preview = invocation_has(invocation, "--dry-run"),
 		.force = invocation_has(invocation, "--force"),
-		.confirmed_digest = str_from_c(invocation_text(invocation, "--confirm")),
-		.expected_revenue = str_from_c(invocation_text(invocation, "--expect-revenue")),
-		.expected_collected = str_from_c(invocation_text(invocation, "--expect-collected")),
-		.difference_reason = str_from_c(invocation_text(invocation, "--accept-difference")),
+		.confirmed_digest = invocation_str(invocation, "--confirm"),
+		.expected_revenue = invocation_str(invocation, "--expect-revenue"),
+		.expected_collected = invocation_str(invocation, "--expect-collected"),
+		.difference_reason = invocation_str(invocation, "--accept-difference"),
 	};
 	struct close_result result = { 0 };
-	int64_t timeout_s;
 
 	if (invocation->word_count != 1)
 		return rc_fail(RC_USAGE, "missing argument: tallyctl period close MONTH");
 	if (request.preview && request.confirmed_digest.ptr)
 		return rc_fail(RC_USAGE, "--confirm cannot be combined with --dry-run");
 	TRY(month_argument(invocation->words[0], &request.first_day));
-	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_s));
-	request.timeout_ms = timeout_s * MS_PER_SECOND;
+	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &request.timeout_ms));
 	TRY(close_period(invocation->session, &request, &result));
 	if (result.check_error.ptr)
 		fprintf(stderr, "warning: unpaid events and warnings may be missing: %.*s\n",

@@ -91,12 +91,12 @@ static struct rc publish(struct invocation *invocation, struct session *session,
 		                           .with_pay = true,
 		                           .preview = invocation_has(invocation, "--dry-run") };
 	bool wait = !request.preview && invocation_has(invocation, "--wait");
-	int64_t timeout_s;
+	int64_t timeout_ms;
 	struct rc rc;
 
 	if (invocation->word_count == 0)
 		return rc_fail(RC_USAGE, "missing argument: tallyctl publish FILE...");
-	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_s));
+	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_ms));
 	TRY(date_order_read(invocation_text(invocation, "--dates"), &request.dates));
 	rc = publish_reference(session, &request, result);
 	findings_print(&result->findings);
@@ -104,7 +104,7 @@ static struct rc publish(struct invocation *invocation, struct session *session,
 	if (request.preview && result->pay.changes.count)
 		progress_warn_if_behind(session, PAY_WORKERS);
 	if (wait)
-		rc = publish_wait(session, result->pin, timeout_s * MS_PER_SECOND);
+		rc = publish_wait(session, result->pin, timeout_ms);
 	if (!invocation->json) {
 		print_changes(result->changes, invocation->memory);
 		print_pay(&result->pay, invocation->memory);

@@ -74,7 +74,7 @@ static struct rc parse_kinds(struct listing *s)
 /* Parses --at. A date means the start of that business day. */
 static struct rc read_time(struct listing *s)
 {
-	struct str text = str_from_c(invocation_text(s->invocation, "--at"));
+	struct str text = invocation_str(s->invocation, "--at");
 	const struct zone_history *zones = catalog_zones(s->set.catalog);
 	int32_t day;
 

@@ -202,10 +202,10 @@ static struct rc read_request(struct invocation *invocation, struct recalculate_
 
 	TRY(invocation_no_words(invocation));
 	*r = (struct recalculate_request){
-		.since = str_from_c(invocation_text(invocation, "--since")),
-		.until = str_from_c(invocation_text(invocation, "--until")),
-		.payee_id = str_from_c(invocation_text(invocation, "--payee")),
-		.plan_id = str_from_c(invocation_text(invocation, "--plan")),
+		.since = invocation_str(invocation, "--since"),
+		.until = invocation_str(invocation, "--until"),
+		.payee_id = invocation_str(invocation, "--payee"),
+		.plan_id = invocation_str(invocation, "--plan"),
 		.units = invocation_has(invocation, "--units"),
 		.closed_windows = invocation_has(invocation, "--closed-windows"),
 		.customers = invocation_has(invocation, "--customers"),

@@ -13,23 +13,23 @@
 static struct rc parse_request(const struct invocation *invocation, struct adjust_request *out)
 {
 	const char *month = invocation_text(invocation, "--month");
-	int64_t timeout_s;
+	int64_t timeout_ms;
 
 	if (invocation->word_count != 2)
 		return rc_fail(RC_USAGE, "missing argument: tallyctl adjust PAYEE AMOUNT --reason "
 		                         "TEXT; put -- before a negative amount");
-	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_s));
+	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_ms));
 	*out = (struct adjust_request){
 		.payee_id = str_from_c(invocation->words[0]),
-		.reason = str_from_c(invocation_text(invocation, "--reason")),
-		.adjustment_id = str_from_c(invocation_text(invocation, "--id")),
-		.commission_id = str_from_c(invocation_text(invocation, "--commission")),
+		.reason = invocation_str(invocation, "--reason"),
+		.adjustment_id = invocation_str(invocation, "--id"),
+		.commission_id = invocation_str(invocation, "--commission"),
 		.has_month = month != NULL,
 		.outside_draw = invocation_has(invocation, "--outside-draw"),
 		.preview = invocation_has(invocation, "--dry-run"),
 		.pay_is_optional = true,
 		.wait = invocation_has(invocation, "--wait"),
-		.timeout_ms = timeout_s * MS_PER_SECOND,
+		.timeout_ms = timeout_ms,
 	};
 	if (decimal_parse(str_from_c(invocation->words[1]), true, &out->amount) != DECIMAL_FINE)
 		return rc_fail(RC_USAGE, "%s: not an amount such as -50.5", invocation->words[1]);

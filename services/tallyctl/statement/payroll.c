@@ -37,14 +37,12 @@ struct rc command_payroll(struct invocation *invocation)
 	struct payroll_request request = { .partners = invocation_has(invocation, "--partners") };
 	struct payroll payroll;
 	const char *path;
-	int64_t timeout_s;
 
 	if (invocation->word_count != 1)
 		return rc_fail(RC_USAGE, "missing argument: tallyctl payroll MONTH");
 	TRY(invocation_xlsx_path(invocation, &path));
 	TRY(month_argument(invocation->words[0], &request.first_day));
-	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_s));
-	request.timeout_ms = timeout_s * MS_PER_SECOND;
+	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &request.timeout_ms));
 	TRY(payroll_export(session, &request, &payroll));
 	if (path)
 		TRY(workbook_save(payroll_workbook_new(session->snapshot, request.first_day,

@@ -71,8 +71,8 @@ static struct rc read_request(const struct invocation *invocation, struct plan_t
 		return rc_fail(RC_USAGE, "missing argument: tallyctl what-if PLAN --sales FILE");
 	out->files = files;
 	out->file_count = invocation->word_count;
-	out->currency = str_from_c(invocation_text(invocation, "--currency"));
-	out->timezone = str_from_c(invocation_text(invocation, "--timezone"));
+	out->currency = invocation_str(invocation, "--currency");
+	out->timezone = invocation_str(invocation, "--timezone");
 	for (unsigned i = 0; i < invocation->word_count; i++)
 		TRY(read_file(invocation->words[i], arena, &files[i]));
 	if (expected)

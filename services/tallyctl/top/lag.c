@@ -201,19 +201,19 @@ struct rc command_lag(struct invocation *invocation)
 	struct fleet fleets[FLEETS_MOST];
 	struct progress progress = { .count = 0 };
 	const struct worker *only;
-	int64_t timeout_s;
+	int64_t timeout_ms;
 	unsigned count;
 	struct rc rc;
 
 	TRY(invocation_no_words(invocation));
-	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_s));
+	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_ms));
 	if (!invocation_has(invocation, "--wait"))
 		session_retry_for(session, 0); /* Monitoring must report an outage at once. */
 	TRY(invocation_worker(invocation, &only));
 	TRY(session_fleets(session, only, fleets, &count));
 	if (invocation_has(invocation, "--wait"))
-		rc = wait_settled(session, fleets, count,
-		                  progress_now_ms() + timeout_s * MS_PER_SECOND, &arena, &progress);
+		rc = wait_settled(session, fleets, count, progress_now_ms() + timeout_ms, &arena,
+		                  &progress);
 	else
 		rc = progress_look(session, fleets, count, &arena, &progress);
 	if (!rc_ok(rc) && rc.code != RC_TRY_AGAIN)

@@ -62,17 +62,17 @@ struct rc command_logic_advance(struct invocation *invocation)
 	const struct worker *worker;
 	struct fleet fleet;
 	struct logic_advanced advanced;
-	int64_t to, timeout_s;
+	int64_t to, timeout_ms;
 
 	TRY(invocation_no_words(invocation));
 	TRY(invocation_int(invocation, "--to", 1, UINT32_MAX, 0, &to));
-	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_s));
+	TRY(invocation_timeout(invocation, 0, TIMEOUT_S, &timeout_ms));
 	TRY(invocation_worker(invocation, &worker));
 	if (!worker || !to)
 		return rc_fail(RC_USAGE, "missing option: tallyctl logic advance --worker NAME "
 		                         "--to VERSION");
 	TRY(session_fleet(session, worker, &fleet));
-	request.wait_ms = wait ? timeout_s * MS_PER_SECOND : -1;
+	request.wait_ms = wait ? timeout_ms : -1;
 	TRY(logic_advance(session, &fleet, to, request, &advanced));
 	print_result(invocation, &advanced);
 	return OK;
