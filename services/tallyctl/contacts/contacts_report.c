@@ -28,8 +28,7 @@
 struct report_command {
 	struct invocation *invocation;
 	struct session *session;
-	struct findings findings;
-	struct arena memory, row; /* `row` is cleared for each row */
+	struct arena *memory, *row; /* `row` is cleared for each row */
 	struct customer_list list;
 	int customer, contact, status, time, channel, answer; /* column indexes, or -1 */
 	const struct record_type *all;                        /* the type from --status, or NULL */
@@ -68,7 +67,7 @@ struct report {
 
 static void row_error(struct report_command *r, const struct sheet_row *row, const char *message)
 {
-	findings_error(&r->findings, customer_list_place(&r->list, row), "%s", message);
+	findings_error(r->list.findings, customer_list_place(&r->list, row), "%s", message);
 }
 
 /* Returns an error message, or NULL on success. */
@@ -85,13 +84,13 @@ static const char *parse_time(const struct report_command *r, struct str text, i
 
 static bool read_time(struct report_command *r, const struct sheet_row *row, int64_t *out)
 {
-	struct str text = customer_list_id(&r->list, row, r->time, &r->row);
+	struct str text = customer_list_id(&r->list, row, r->time, r->row);
 	const char *error = text.ptr ? parse_time(r, text, out) : NULL;
 
 	if (!text.ptr)
 		*out = r->time_ms;
 	if (error)
-		row_error(r, row, arena_printf(&r->row, "time: %s", error).ptr);
+		row_error(r, row, arena_printf(r->row, "time: %s", error).ptr);
 	return !error;
 }
 
@@ -100,13 +99,13 @@ static bool read_row(struct report_command *r, const struct sheet_row *row, stru
 {
 	struct str status;
 
-	arena_clear(&r->row);
+	arena_clear(r->row);
 	*out = (struct report){ .type = r->all };
-	out->data.customer_key = customer_list_id(&r->list, row, r->customer, &r->row);
-	out->data.contact_id = customer_list_id(&r->list, row, r->contact, &r->row);
+	out->data.customer_key = customer_list_id(&r->list, row, r->customer, r->row);
+	out->data.contact_id = customer_list_id(&r->list, row, r->contact, r->row);
 	if (!out->data.customer_key.ptr && !out->data.contact_id.ptr)
 		return false;
-	if (str_eq_c(customer_list_id(&r->list, row, r->answer, &r->row), "suppressed")) {
+	if (str_eq_c(customer_list_id(&r->list, row, r->answer, r->row), "suppressed")) {
 		r->left_out++;
 		return false;
 	}
@@ -114,8 +113,8 @@ static bool read_row(struct report_command *r, const struct sheet_row *row, stru
 		row_error(r, row, "customer_key and contact_id are required");
 		return false;
 	}
-	out->data.customer_key = customer_list_key(&r->list, row, out->data.customer_key, &r->row);
-	status = customer_list_id(&r->list, row, r->status, &r->row);
+	out->data.customer_key = customer_list_key(&r->list, row, out->data.customer_key, r->row);
+	status = customer_list_id(&r->list, row, r->status, r->row);
 	if (!out->type)
 		out->type = status_type(status);
 	if (!out->type) {
@@ -123,7 +122,7 @@ static bool read_row(struct report_command *r, const struct sheet_row *row, stru
 		return false;
 	}
 	if (out->type == &contact_unsubscribed_type)
-		out->data.channel_id = customer_list_id(&r->list, row, r->channel, &r->row);
+		out->data.channel_id = customer_list_id(&r->list, row, r->channel, r->row);
 	return read_time(r, row, &out->time_ms);
 }
 
@@ -146,7 +145,7 @@ static struct rc send_one(struct report_command *r, const struct report *report)
 	                                     .time_ms = report->time_ms,
 	                                     .type = report->type,
 	                                     .data = &report->data,
-	                                     .said = arena_printf(&r->row, "%.*s/%" PRId64,
+	                                     .said = arena_printf(r->row, "%.*s/%" PRId64,
 	                                                          STR_ARG(report->data.contact_id),
 	                                                          report->time_ms) });
 }
@@ -163,7 +162,7 @@ static struct rc each_row(struct report_command *r, bool sends)
 		if (sends)
 			TRY(send_one(r, &report));
 		else
-			id_sample_add(&r->sample, report.data.customer_key, &r->memory);
+			id_sample_add(&r->sample, report.data.customer_key, r->memory);
 	}
 	return OK;
 }
@@ -192,11 +191,7 @@ static struct rc read_installation(struct report_command *r)
 static struct rc read_table(struct report_command *r)
 {
 	const char *status = invocation_text(r->invocation, "--status");
-	struct customer_list_options reading = {
-		.encoding = invocation_text(r->invocation, "--encoding"),
-		.hash_key_file = invocation_text(r->invocation, "--hash-key-file"),
-		.force = invocation_has(r->invocation, "--force"),
-	};
+	struct customer_list_options reading = customer_list_options_read(r->invocation);
 
 	if (r->invocation->word_count != 1)
 		return rc_fail(RC_USAGE,
@@ -205,7 +200,7 @@ static struct rc read_table(struct report_command *r)
 	if (status && !r->all)
 		return rc_fail(RC_USAGE, "--status %s: expected " STATUSES, status);
 	TRY(date_order_read(invocation_text(r->invocation, "--dates"), &r->dates));
-	TRY(customer_list_read(&r->list, r->invocation->words[0], reading, &r->memory));
+	TRY(customer_list_read(&r->list, r->invocation->words[0], reading, r->memory));
 	r->customer = customer_list_column(&r->list, CUSTOMER_COLUMN);
 	r->contact = customer_list_column(&r->list, "contact_id");
 	r->status = customer_list_column(&r->list, "status");
@@ -251,6 +246,18 @@ static void print_result(const struct report_command *r)
 	buf_put_char(out, '\n');
 }
 
+static struct rc run(struct report_command *r)
+{
+	TRY(read_table(r));
+	TRY(read_installation(r));
+	TRY(check_rows(r));
+	TRY(rc_within(send_all(r),
+	              "not all contacts were reported; run it again: a repeated report "
+	              "counts once"));
+	print_result(r);
+	return OK;
+}
+
 const struct flag contacts_report_flags[] = {
 	{ "--status", "STATUS",
 	  "status of all contacts in the file, such as sent (default: the status column)" },
@@ -258,37 +265,24 @@ const struct flag contacts_report_flags[] = {
 	  "time of the reported status (default: now); a time column takes precedence" },
 	{ "--dates", "ORDER",
 	  "order of day and month in times such as 01/02/2026 9:30: day-first or month-first" },
-	{ "--encoding", "NAME", "encoding of a CSV file that is not UTF-8, such as GB18030" },
-	HASH_KEY_FLAG,
-	FORCE_IDS_FLAG,
+	CUSTOMER_LIST_FLAGS,
 	NO_FLAGS,
 };
 
 struct rc command_contacts_report(struct invocation *invocation)
 {
-	struct report_command r = { .invocation = invocation, .now_ms = letter_now_ms() };
-	struct rc rc;
+	SCOPED_FINDINGS(findings);
+	SCOPED_ARENA(memory, 64 * 1024);
+	SCOPED_ARENA(row, 1024);
+	struct report_command r = { .invocation = invocation,
+		                    .session = invocation->session,
+		                    .memory = &memory,
+		                    .row = &row,
+		                    .list.findings = &findings,
+		                    .now_ms = letter_now_ms(),
+		                    .store = reference_store_new() };
+	struct rc rc = run(&r);
 
-	r.session = invocation->session;
-	findings_init(&r.findings);
-	r.list.findings = &r.findings;
-	arena_init(&r.memory, 64 * 1024);
-	arena_init(&r.row, 1024);
-	r.store = reference_store_new();
-	rc = read_table(&r);
-	if (rc_ok(rc))
-		rc = read_installation(&r);
-	if (rc_ok(rc))
-		rc = check_rows(&r);
-	if (rc_ok(rc))
-		rc = rc_within(send_all(&r),
-		               "not all contacts were reported; run it again: a repeated report "
-		               "counts once");
-	if (rc_ok(rc))
-		print_result(&r);
 	reference_store_free(r.store);
-	arena_release(&r.row);
-	arena_release(&r.memory);
-	findings_release(&r.findings);
 	return rc;
 }

@@ -24,8 +24,8 @@ struct request_command {
 	struct session *session;
 	struct recipients recipients;
 	struct requester requester;
-	int64_t now_ms;            /* the time at which the answers are evaluated */
-	unsigned allowed, expired; /* the counts at that time */
+	int64_t now_ms;                        /* the time at which the answers are evaluated */
+	unsigned allowed, expired, suppressed; /* the counts at that time */
 };
 
 /* ---- arguments -------------------------------------------------------------- */
@@ -46,11 +46,7 @@ static struct str new_id(struct arena *arena)
 
 static struct rc read_terms(struct request_command *r)
 {
-	struct customer_list_options reading = {
-		.encoding = invocation_text(r->invocation, "--encoding"),
-		.hash_key_file = invocation_text(r->invocation, "--hash-key-file"),
-		.force = invocation_has(r->invocation, "--force"),
-	};
+	struct customer_list_options reading = customer_list_options_read(r->invocation);
 
 	if (r->invocation->word_count != 1)
 		return rc_fail(RC_USAGE, "usage: tallyctl contacts request FILE --campaign ID "
@@ -117,9 +113,11 @@ static bool has_expired(const struct request_command *r, const struct recipient 
 static void count_answers(struct request_command *r)
 {
 	r->now_ms = letter_now_ms();
-	for (unsigned i = 0; i < r->recipients.count; i++)
+	for (unsigned i = 0; i < r->recipients.count; i++) {
 		r->expired += has_expired(r, r->recipients.items[i]);
-	r->allowed = r->requester.allowed - r->expired;
+		r->suppressed += r->recipients.items[i]->answer != ANSWER_ALLOWED;
+	}
+	r->allowed = r->recipients.count - r->suppressed - r->expired;
 }
 
 static const char *answer_name(const struct request_command *r, const struct recipient *recipient)
@@ -129,31 +127,44 @@ static const char *answer_name(const struct request_command *r, const struct rec
 	                                             : "suppressed";
 }
 
-static void put_time(struct buf *out, int64_t at_ms)
-{
-	char text[24];
+#define COLUMN_COUNT 6
 
-	if (at_ms)
-		buf_put(out, str_of(text, timestamp_format(at_ms, text)));
-}
+/* All cells are text, so that a spreadsheet does not alter IDs. */
+static const struct workbook_column columns[COLUMN_COUNT] = {
+	{ STR_INIT("customer_key"), WORKBOOK_TEXT, 0 },
+	{ STR_INIT("contact_id"), WORKBOOK_TEXT, 0 },
+	{ STR_INIT("answer"), WORKBOOK_TEXT, 0 },
+	{ STR_INIT("expires"), WORKBOOK_TEXT, 0 },
+	{ STR_INIT("reason"), WORKBOOK_TEXT, 0 },
+	{ STR_INIT("next_eligible_at"), WORKBOOK_TEXT, 0 },
+};
 
-static void put_line(const struct request_command *r, const struct recipient *recipient,
-                     struct buf *out)
+/* Writes the row to the workbook, or as CSV if the workbook is NULL. */
+static void put_row(const struct request_command *r, const struct recipient *recipient,
+                    struct workbook *w)
 {
 	bool allowed = recipient->answer == ANSWER_ALLOWED;
+	char time[24];
+	struct str until = recipient->until_ms
+	                           ? str_of(time, timestamp_format(recipient->until_ms, time))
+	                           : STR("");
+	const struct str cells[COLUMN_COUNT] = {
+		recipient->listed_as,
+		recipient_contact(recipient),
+		str_from_c(answer_name(r, recipient)),
+		allowed ? until : STR(""),
+		allowed ? STR("") : recipient->reason,
+		allowed ? STR("") : until,
+	};
 
-	csv_cell_put(out, recipient->listed_as);
-	buf_printf(out, ",%.*s,%s,", STR_ARG(recipient_contact(recipient)),
-	           answer_name(r, recipient));
-	if (allowed)
-		put_time(out, recipient->until_ms);
-	buf_put_char(out, ',');
-	if (!allowed)
-		buf_put(out, recipient->reason);
-	buf_put_char(out, ',');
-	if (!allowed)
-		put_time(out, recipient->until_ms);
-	buf_put_char(out, '\n');
+	for (unsigned i = 0; i < COLUMN_COUNT; i++) {
+		if (w) {
+			workbook_text(w, cells[i]);
+		} else {
+			csv_cell_put(r->invocation->out, cells[i]);
+			buf_put_char(r->invocation->out, i + 1 < COLUMN_COUNT ? ',' : '\n');
+		}
+	}
 }
 
 static void print_csv(const struct request_command *r)
@@ -162,37 +173,16 @@ static void print_csv(const struct request_command *r)
 
 	buf_put_lit(out, "customer_key,contact_id,answer,expires,reason,next_eligible_at\n");
 	for (unsigned i = 0; i < r->recipients.count; i++)
-		put_line(r, r->recipients.items[i], out);
+		put_row(r, r->recipients.items[i], NULL);
 }
 
-/* Writes the same columns as the CSV output, as text cells so that IDs are not altered. */
 static struct rc save_workbook(const struct request_command *r, const char *path)
 {
-	static const struct workbook_column columns[] = {
-		{ STR_INIT("customer_key"), WORKBOOK_TEXT, 0 },
-		{ STR_INIT("contact_id"), WORKBOOK_TEXT, 0 },
-		{ STR_INIT("answer"), WORKBOOK_TEXT, 0 },
-		{ STR_INIT("expires"), WORKBOOK_TEXT, 0 },
-		{ STR_INIT("reason"), WORKBOOK_TEXT, 0 },
-		{ STR_INIT("next_eligible_at"), WORKBOOK_TEXT, 0 },
-	};
 	struct workbook *w = workbook_begin(r->now_ms);
-	SCOPED_BUF(time);
 
-	workbook_sheet(w, STR("contacts"), columns, ARRAY_LENGTH(columns));
-	for (unsigned i = 0; i < r->recipients.count; i++) {
-		const struct recipient *recipient = r->recipients.items[i];
-		bool allowed = recipient->answer == ANSWER_ALLOWED;
-
-		buf_clear(&time);
-		put_time(&time, recipient->until_ms);
-		workbook_text(w, recipient->listed_as);
-		workbook_text(w, recipient_contact(recipient));
-		workbook_text(w, str_from_c(answer_name(r, recipient)));
-		workbook_text(w, allowed ? buf_str(&time) : STR(""));
-		workbook_text(w, allowed ? STR("") : recipient->reason);
-		workbook_text(w, allowed ? STR("") : buf_str(&time));
-	}
+	workbook_sheet(w, STR("contacts"), columns, COLUMN_COUNT);
+	for (unsigned i = 0; i < r->recipients.count; i++)
+		put_row(r, r->recipients.items[i], w);
 	return workbook_save(w, path);
 }
 
@@ -219,7 +209,7 @@ static void print_json(const struct request_command *r)
 	json_put_str(&j, "id", r->requester.id);
 	json_put_i64(&j, "allowed", r->allowed);
 	json_put_i64(&j, "expired", r->expired);
-	json_put_i64(&j, "suppressed", r->recipients.count - r->requester.allowed);
+	json_put_i64(&j, "suppressed", r->suppressed);
 	json_put_open(&j, "answers", '[');
 	for (unsigned i = 0; i < r->recipients.count; i++)
 		put_object(r, r->recipients.items[i], &j);
@@ -231,14 +221,13 @@ static void print_json(const struct request_command *r)
 
 static struct rc run(struct request_command *r)
 {
-	const char *workbook = invocation_text(r->invocation, "--xlsx");
+	const char *workbook;
 	bool resume = invocation_has(r->invocation, "--id");
 	int64_t timeout_ms;
 	struct rc rc;
 
 	TRY(invocation_timeout(r->invocation, 1, TIMEOUT_S, &timeout_ms));
-	if (workbook && strcmp(workbook, "-") == 0 && r->invocation->json)
-		return rc_fail(RC_USAGE, "--json and --xlsx -: use one, or write to a file");
+	TRY(invocation_xlsx_path(r->invocation, &workbook));
 	TRY(read_terms(r));
 	TRY(check_campaign(r));
 	TRY(check_ids(r));
@@ -257,8 +246,7 @@ static struct rc run(struct request_command *r)
 		print_json(r);
 	else if (!workbook)
 		print_csv(r);
-	fprintf(stderr, "%u allowed, %u suppressed", r->allowed,
-	        r->recipients.count - r->requester.allowed);
+	fprintf(stderr, "%u allowed, %u suppressed", r->allowed, r->suppressed);
 	if (r->expired)
 		fprintf(stderr,
 		        ", %u expired: report the unsent contacts as failed, and request them "
@@ -279,19 +267,16 @@ const struct flag contacts_request_flags[] = {
 	  "exit with status 75 if no answer arrives for this long (default: 60)" },
 	{ "--xlsx", "FILE", "write the answers to an XLSX file, which keeps IDs as text" },
 	{ "--hidden", NULL, "include rows that a filter hides" },
-	{ "--encoding", "NAME", "encoding of a CSV file that is not UTF-8, such as GB18030" },
-	HASH_KEY_FLAG,
-	FORCE_IDS_FLAG,
+	CUSTOMER_LIST_FLAGS,
 	NO_FLAGS,
 };
 
 struct rc command_contacts_request(struct invocation *invocation)
 {
-	struct request_command r = { .invocation = invocation };
+	struct request_command r = { .invocation = invocation, .session = invocation->session };
 	struct rc rc;
 
 	recipients_init(&r.recipients);
-	r.session = invocation->session;
 	r.requester.session = r.session;
 	r.requester.recipients = &r.recipients;
 	rc = run(&r);

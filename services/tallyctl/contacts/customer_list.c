@@ -7,9 +7,17 @@
 #include "services/lib/table/table_file.h"
 #include "services/lib/table/table_value.h"
 #include "services/lib/table/text_file.h"
-#include "services/tallyctl/command.h"
 
 #define MAX_FILE_BYTES (256 * 1024 * 1024)
+
+struct customer_list_options customer_list_options_read(const struct invocation *invocation)
+{
+	return (struct customer_list_options){
+		.encoding = invocation_text(invocation, "--encoding"),
+		.hash_key_file = invocation_text(invocation, "--hash-key-file"),
+		.force = invocation_has(invocation, "--force"),
+	};
+}
 
 static int column_of(const struct sheet_row *row, const char *name)
 {
@@ -41,12 +49,9 @@ static struct rc read_sheets(const char *path, const char *encoding, struct aren
 {
 	SCOPED_BUF(bytes);
 	struct str text;
-	struct rc rc;
 
-	rc = text_file_read(path, MAX_FILE_BYTES, &bytes, &text);
-	if (rc_ok(rc))
-		rc = table_file_sheets(text, encoding, has_header, memory, sheets, count);
-	return rc_within(rc, "%s", path);
+	TRY(text_file_read(path, MAX_FILE_BYTES, &bytes, &text));
+	return table_file_sheets(text, encoding, has_header, memory, sheets, count);
 }
 
 struct rc customer_list_read(struct customer_list *list, const char *path,
@@ -58,7 +63,7 @@ struct rc customer_list_read(struct customer_list *list, const char *path,
 	list->force = reading.force;
 	if (reading.hash_key_file)
 		TRY(customer_secret_read(reading.hash_key_file, memory, &list->secret));
-	TRY(read_sheets(path, reading.encoding, memory, &sheets, &count));
+	TRY(rc_within(read_sheets(path, reading.encoding, memory, &sheets, &count), "%s", path));
 	while (n < count && !has_header(&sheets[n]))
 		n++;
 	if (n == count)

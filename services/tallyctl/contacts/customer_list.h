@@ -6,17 +6,20 @@
 #ifndef TALLY_TALLYCTL_CUSTOMER_LIST_H
 #define TALLY_TALLYCTL_CUSTOMER_LIST_H
 
-#include "common/base/rc.h"
-#include "services/lib/table/findings.h"
 #include "services/lib/table/sheet.h"
+#include "services/tallyctl/command.h"
 
 #define CUSTOMER_COLUMN "customer_key"
 
-#define HASH_KEY_FLAG                                                                              \
+#define CUSTOMER_LIST_FLAGS                                                                        \
+	{ "--encoding", "NAME", "encoding of a CSV file that is not UTF-8, such as GB18030" },     \
+		{ "--hash-key-file", "FILE",                                                       \
+		  "file with the secret key for hashing the customer_key column, as import "       \
+		  "does" },                                                                        \
 	{                                                                                          \
-		"--hash-key-file", "FILE",                                                         \
-			"file with the secret key for hashing the customer_key column, as import " \
-			"does"                                                                     \
+		"--force", NULL,                                                                   \
+			"accept e-mail addresses as keys, and IDs that seem to have lost leading " \
+			"zeros"                                                                    \
 	}
 
 struct customer_list_options {
@@ -35,6 +38,7 @@ struct customer_list {
 	struct findings *findings;
 };
 
+struct customer_list_options customer_list_options_read(const struct invocation *);
 /* A path of "-" reads stdin. The list is allocated in the arena. */
 struct rc customer_list_read(struct customer_list *, const char *path, struct customer_list_options,
                              struct arena *);

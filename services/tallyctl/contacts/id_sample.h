@@ -18,14 +18,6 @@ struct id_sample {
 	unsigned count;
 };
 
-/* The flag that skips the check. */
-#define FORCE_IDS_FLAG                                                                             \
-	{                                                                                          \
-		"--force", NULL,                                                                   \
-			"accept e-mail addresses as keys, and IDs that seem to have lost leading " \
-			"zeros"                                                                    \
-	}
-
 /* Copies a numeric ID into the sample, unless the sample is full. */
 void id_sample_add(struct id_sample *, struct str customer_key, struct arena *);
 /* Returns RC_DATA, naming the first ID that looks altered. */

@@ -81,9 +81,7 @@ static void on_answer(void *self, const struct message *message)
 	if (!recipient)
 		return;
 	before = recipient->answer != ANSWER_NONE;
-	r->allowed -= recipient->answer == ANSWER_ALLOWED;
 	read_answer(r, message, recipient);
-	r->allowed += recipient->answer == ANSWER_ALLOWED;
 	if (before || recipient->answer == ANSWER_NONE)
 		return;
 	r->answered++;

@@ -29,7 +29,7 @@ struct requester {
 	struct arena memory; /* cleared for each request and answer */
 	unsigned next;       /* the index of the next recipient */
 	unsigned waiting;    /* the number of unanswered requests */
-	unsigned answered, allowed;
+	unsigned answered;
 };
 
 /* Fills in each recipient's answer. With `resume`, earlier answers are read from the log. Returns
