@@ -19,7 +19,6 @@
 #define READ_OFFSETS 1000000 /* A write error is noticed after at most this many offsets. */
 
 struct source {
-	enum topic_role role;
 	struct fleet fleet; /* Of an input. */
 	struct log_span *spans;
 };
@@ -29,6 +28,7 @@ struct capture {
 	struct repository *repository;
 	struct manifest manifest;
 	struct source sources[TOPOLOGY_TOPICS_MOST]; /* In the order of the manifest's topics. */
+	enum topic_role roles[TOPOLOGY_TOPICS_MOST]; /* In the same order. */
 	struct data_writer writer;
 	struct arena scratch;
 	struct meter meter;
@@ -99,7 +99,7 @@ static struct rc add_topic(struct capture *c, const struct topic *topic)
 			arena_zalloc(arena, (size_t)state.partitions * sizeof(*out->partitions)),
 	};
 	TRY(read_settings(c->session, topic->role, out));
-	source->role = topic->role;
+	c->roles[c->manifest.topic_count] = topic->role;
 	source->spans = arena_alloc(arena, (size_t)state.partitions * sizeof(*source->spans));
 	if (out->is_input)
 		TRY(session_fleet(c->session, topic->worker, &source->fleet));
@@ -109,7 +109,6 @@ static struct rc add_topic(struct capture *c, const struct topic *topic)
 
 static struct rc prepare(struct capture *c)
 {
-	enum topic_role roles[TOPOLOGY_TOPICS_MOST];
 	struct fleet fleets[FLEETS_MOST];
 	struct topology topology;
 	unsigned fleet_count;
@@ -119,9 +118,7 @@ static struct rc prepare(struct capture *c)
 	topology_of_workers(c->session->config, c->session->memory, &topology);
 	for (unsigned i = 0; i < topology.count; i++)
 		TRY(add_topic(c, &topology.topics[i]));
-	for (unsigned i = 0; i < c->manifest.topic_count; i++)
-		roles[i] = c->sources[i].role;
-	return series_prepare(c->session, c->repository, roles, c->full, &c->manifest);
+	return series_prepare(c->session, c->repository, c->roles, c->full, &c->manifest);
 }
 
 /* ---- choosing the point of a round ---- */
@@ -161,7 +158,7 @@ static struct rc read_offsets(struct capture *c, unsigned t, bool wait)
 static struct rc read_ends(struct capture *c, unsigned t, int64_t *total)
 {
 	struct manifest_topic *topic = &c->manifest.topics[t];
-	bool is_replayed = topic->is_input || c->sources[t].role == TOPIC_REFERENCE;
+	bool is_replayed = topic->is_input || c->roles[t] == TOPIC_REFERENCE;
 	struct log_span *spans = c->sources[t].spans;
 
 	TRY(kafka_cluster_spans(c->session->cluster, topic->name, topic->partition_count, spans));
@@ -217,7 +214,7 @@ static bool is_administrative(struct capture *c, const struct message *m)
 {
 	struct envelope envelope;
 
-	if (c->sources[c->topic].role == TOPIC_REFERENCE || message_header(m, STR("tw-replays")))
+	if (c->roles[c->topic] == TOPIC_REFERENCE || message_header(m, STR("tw-replays")))
 		return true;
 	if (!message_header(m, STR("tw-control")) || message_header(m, STR("tw-src")))
 		return false;

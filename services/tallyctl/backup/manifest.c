@@ -47,10 +47,8 @@ static void encode_topic(const struct manifest_topic *topic, struct json *j)
 	json_put_text(j, "id", topic->id);
 	json_put_bool(j, "input", topic->is_input);
 	json_put_i64(j, "max_message_bytes", topic->max_message_bytes);
-	if (topic->retention_ms)
-		json_put_text(j, "retention_ms", topic->retention_ms);
-	if (topic->retention_bytes)
-		json_put_text(j, "retention_bytes", topic->retention_bytes);
+	json_put_optional(j, "retention_ms", str_from_c(topic->retention_ms));
+	json_put_optional(j, "retention_bytes", str_from_c(topic->retention_bytes));
 	json_put_i64(j, "deleted", topic->deleted);
 	json_put_open(j, "partitions", '[');
 	FOR_EACH_N (const struct manifest_partition, partition, topic->partitions,

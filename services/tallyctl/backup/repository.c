@@ -23,7 +23,7 @@
 #define LOCK_MODE 0640
 
 struct listing {
-	const char **names;
+	const char **items;
 	size_t count, capacity;
 };
 
@@ -46,10 +46,8 @@ static struct rc list(const struct repository *r, const char *pattern, size_t le
 	for (int i = 0; i < count; i++) {
 		const char *name = entries[i]->d_name;
 
-		if (fnmatch(pattern, name, 0) == 0 && (!length || strlen(name) == length)) {
-			ARENA_ROOM(r->memory, out->names, out->count, out->capacity);
-			out->names[out->count++] = arena_printf(r->memory, "%s", name).ptr;
-		}
+		if (fnmatch(pattern, name, 0) == 0 && (!length || strlen(name) == length))
+			ARENA_APPEND(r->memory, *out, arena_printf(r->memory, "%s", name).ptr);
 		free(entries[i]);
 	}
 	free(entries);
@@ -165,11 +163,9 @@ static void find_next_number(struct repository *r, const struct listing *data)
 	int64_t next = 1, highest = 0;
 
 	for (size_t i = 0; i < r->catalog_count; i++)
-		if (r->catalog[i].number >= next)
-			next = r->catalog[i].number + 1;
+		next = MAX(next, r->catalog[i].number + 1);
 	for (size_t i = 0; i < data->count; i++)
-		if (number_in(data->names[i]) > highest)
-			highest = number_in(data->names[i]);
+		highest = MAX(highest, number_in(data->items[i]));
 	r->next_number = highest > next ? highest + 1 : next;
 	if (highest > next)
 		r->lost_tail = keep_error(r, fail_missing_manifest(next));
@@ -179,25 +175,23 @@ static void find_next_number(struct repository *r, const struct listing *data)
 static struct rc load(struct repository *r)
 {
 	struct listing manifests, data;
-	struct arena scratch;
-	struct rc rc = OK;
+	SCOPED_ARENA(scratch, 65536);
 
 	TRY(list(r, "data-*-*-*.zst", 0, &data));
 	TRY(list(r, "manifest-*.json", MANIFEST_NAME_BYTES, &manifests));
 	r->catalog = arena_zalloc(r->memory, manifests.count * sizeof(*r->catalog));
-	arena_init(&scratch, 65536);
-	while (rc.code != RC_IO && r->catalog_count < manifests.count) {
+	while (r->catalog_count < manifests.count) {
 		struct catalog_entry *entry = &r->catalog[r->catalog_count];
+		struct rc rc;
 
-		entry->name = manifests.names[r->catalog_count++];
+		entry->name = manifests.items[r->catalog_count++];
 		entry->number = number_in(entry->name);
 		arena_clear(&scratch);
 		rc = read_entry(r, entry, &scratch);
+		if (rc.code == RC_IO)
+			return rc;
 		entry->damage = keep_error(r, rc);
 	}
-	arena_release(&scratch);
-	if (rc.code == RC_IO)
-		return rc;
 	find_next_number(r, &data);
 	return OK;
 }
@@ -320,7 +314,7 @@ static struct rc prepare_writing(struct repository *r, const char *path, struct 
 	TRY(load(r));
 	TRY(list(r, arena_printf(arena, DATA_STEM "-*-*.zst", r->next_number).ptr, 0, &leftovers));
 	for (size_t i = 0; i < leftovers.count; i++)
-		unlinkat(r->directory, leftovers.names[i], 0);
+		unlinkat(r->directory, leftovers.items[i], 0);
 	return select_for_writing(r);
 }
 

@@ -21,14 +21,6 @@ static struct str phase_text(const struct restore_target *target, enum restore_p
 	                    target->repository->manifest_name);
 }
 
-static struct fleet fleet_of(const struct target_topic *input)
-{
-	return (struct fleet){ .worker = input->topic.worker,
-		               .topic = input->topic.name,
-		               .group = input->group,
-		               .partitions = input->saved->partition_count };
-}
-
 /* ---- inspecting ---- */
 
 static struct rc inspect_group(struct restore_target *target, struct target_topic *input)
@@ -144,16 +136,14 @@ static struct rc check_key(void *session, struct str name)
 /* Meta keys without a checkpoint, as topics create and halted workers leave them, are allowed. */
 static struct rc check_checkpoints(struct session *session, const struct target_topic *input)
 {
-	struct fleet fleet = fleet_of(input);
-	struct meta_row *rows =
-		arena_alloc(session->memory, (size_t)fleet.partitions * sizeof(*rows));
+	int32_t count = input->saved->partition_count;
+	struct meta_row *rows = arena_alloc(session->memory, (size_t)count * sizeof(*rows));
 	char cluster_id[KAFKA_CLUSTER_ID_BYTES], log[LOG_NAME_BYTES];
 
 	TRY(kafka_cluster_id(session->cluster, cluster_id));
-	connection_log_name(cluster_id, fleet.group, fleet.topic, log);
-	TRY(redis_admin_metas(session->redis, str_from_c(fleet.worker->topic), fleet.partitions,
-	                      rows));
-	for (int32_t p = 0; p < fleet.partitions; p++)
+	connection_log_name(cluster_id, input->group, input->topic.name, log);
+	TRY(redis_admin_metas(session->redis, str_from_c(input->topic.worker->topic), count, rows));
+	for (int32_t p = 0; p < count; p++)
 		if (rows[p].exists || (rows[p].log[0] && strcmp(rows[p].log, log) != 0))
 			return fail_redis_used(session);
 	return OK;
@@ -293,16 +283,14 @@ static struct rc commit_saved_offsets(const struct session *session,
 
 struct rc restore_target_begin(struct restore_target *target, int replicas)
 {
-	struct target_topic *end = target->topics + target->topic_count;
-
-	for (struct target_topic *t = target->topics; t < end; t++) {
+	FOR_EACH_N (struct target_topic, t, target->topics, target->topic_count) {
 		if (t->state.exists)
 			continue;
 		TRY(topic_create(target->session, &t->topic, t->saved->partition_count, replicas,
 		                 MESSAGE_BYTES_DEFAULT));
 		TRY(kafka_cluster_topic(target->session->cluster, t->topic.name, &t->state));
 	}
-	for (struct target_topic *t = target->topics; t < end; t++) {
+	FOR_EACH_N (struct target_topic, t, target->topics, target->topic_count) {
 		t->blocked = t->group != NULL;
 		if (t->blocked)
 			TRY(commit_phase(target, t, RESTORE_COPYING));

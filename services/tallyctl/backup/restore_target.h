@@ -19,13 +19,20 @@ enum restore_phase {
 	RESTORE_COPIED,  /* Only topic settings and committed offsets remain. */
 };
 
+struct restore_position {
+	int64_t next;    /* The next offset in the target. */
+	int64_t last_ms; /* The timestamp of the previous record, or 0. */
+	uint64_t digest; /* Of the records that should be in the target already. */
+};
+
 struct target_topic {
 	const struct manifest_topic *saved;
 	struct topic topic;
 	struct topic_state state;
-	struct log_span *spans; /* As found before this run wrote anything. */
-	const char *group;      /* Of an input. */
-	bool blocked;           /* The group has offsets of this incomplete restore. */
+	struct log_span *spans;             /* As found before this run wrote anything. */
+	const char *group;                  /* Of an input. */
+	bool blocked;                       /* The group has offsets of this incomplete restore. */
+	struct restore_position *positions; /* Each pass over the backup resets them. */
 };
 
 struct restore_target {
