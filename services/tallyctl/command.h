@@ -102,6 +102,8 @@ struct rc invocation_open_session(const struct invocation *);
 struct rc invocation_run(struct invocation *, const struct command *);
 /* Writes the warnings and errors to stderr. */
 void findings_print(const struct findings *);
+/* Appends a single-quoted argument to a shell command. */
+void put_shell_word(struct buf *, const char *word);
 
 /* A command's function and the list of its flags; some have none. */
 #define COMMAND(name)                            \

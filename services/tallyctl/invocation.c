@@ -226,6 +226,14 @@ void findings_print(const struct findings *findings)
 		fwrite(text.ptr, 1, text.len, stderr);
 }
 
+void put_shell_word(struct buf *out, const char *word)
+{
+	buf_put_char(out, '\'');
+	for (; *word; word++)
+		buf_put(out, *word == '\'' ? STR("'\\''") : str_of(word, 1));
+	buf_put_char(out, '\'');
+}
+
 struct rc command_describe(struct invocation *invocation)
 {
 	const struct worker *only = NULL;

@@ -6,38 +6,41 @@
 #include "common/host/connection.h"
 #include "services/lib/query/keys.h"
 
-struct shards {
-	struct meta_row *rows;
-	char log[LOG_NAME_BYTES]; /* The log name of this installation. */
-};
-
-/* Adds a warning and returns false if Redis is unreachable. */
-static bool read_shards(const struct session *session, const struct fleet *fleet,
-                        const char *cluster_id, struct findings *findings, struct shards *out)
+struct meta_row *owner_read_shards(const struct session *session, const struct fleet *fleet,
+                                   struct findings *findings)
 {
 	struct str topic = str_from_c(fleet->worker->topic);
+	struct meta_row *rows =
+		arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(*rows));
 
-	connection_log_name(cluster_id, fleet->group, fleet->topic, out->log);
-	out->rows = arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(*out->rows));
-	if (rc_ok(redis_admin_metas(session->redis, topic, fleet->partitions, out->rows)))
-		return true;
+	if (rc_ok(redis_admin_metas(session->redis, topic, fleet->partitions, rows)))
+		return rows;
 	findings_warning(findings, STR("Redis"), "existing state not checked: %s", rc_text());
-	return false;
+	return NULL;
+}
+
+static struct rc read_log_name(const struct session *session, const struct fleet *fleet,
+                               char out[LOG_NAME_BYTES])
+{
+	char cluster_id[KAFKA_CLUSTER_ID_BYTES];
+
+	TRY(kafka_cluster_id(session->cluster, cluster_id));
+	connection_log_name(cluster_id, fleet->group, fleet->topic, out);
+	return OK;
 }
 
 struct rc owner_check(const struct session *session, const struct fleet *fleet,
                       struct findings *findings)
 {
-	char cluster_id[KAFKA_CLUSTER_ID_BYTES];
-	struct shards shards;
+	char own_log[LOG_NAME_BYTES];
+	const struct meta_row *rows;
 
-	TRY(kafka_cluster_id(session->cluster, cluster_id));
-	if (!read_shards(session, fleet, cluster_id, findings, &shards))
-		return OK;
-	for (int32_t p = 0; p < fleet->partitions; p++) {
-		const char *log = shards.rows[p].log;
+	TRY(read_log_name(session, fleet, own_log));
+	rows = owner_read_shards(session, fleet, findings);
+	for (int32_t p = 0; rows && p < fleet->partitions; p++) {
+		const char *log = rows[p].log;
 
-		if (!log[0] || strcmp(log, shards.log) == 0)
+		if (!log[0] || strcmp(log, own_log) == 0)
 			continue;
 		findings_error(findings, str_from_c(fleet->group),
 		               "redis.prefix is used by another installation (%s): use another "
@@ -51,15 +54,14 @@ struct rc owner_check(const struct session *session, const struct fleet *fleet,
 struct rc owner_mark(const struct session *session, const struct fleet *fleet,
                      struct findings *findings)
 {
-	char cluster_id[KAFKA_CLUSTER_ID_BYTES];
-	struct shards shards;
+	char own_log[LOG_NAME_BYTES];
+	const struct meta_row *rows;
 
-	TRY(kafka_cluster_id(session->cluster, cluster_id));
-	if (!read_shards(session, fleet, cluster_id, findings, &shards))
-		return OK;
-	for (int32_t p = 0; p < fleet->partitions; p++) {
+	TRY(read_log_name(session, fleet, own_log));
+	rows = owner_read_shards(session, fleet, findings);
+	for (int32_t p = 0; rows && p < fleet->partitions; p++) {
 		struct str partition = arena_printf(session->memory, "%" PRId32, p);
-		const struct pair log = { STR("log"), str_from_c(shards.log) };
+		const struct pair log = { STR("log"), str_from_c(own_log) };
 		const struct write write = {
 			.kind = WRITE_FIELDS,
 			.key = key_name(KEY(KEY_META, str_from_c(fleet->worker->topic), partition),
@@ -68,7 +70,7 @@ struct rc owner_mark(const struct session *session, const struct fleet *fleet,
 			.pair_count = 1,
 		};
 
-		if (!shards.rows[p].log[0])
+		if (!rows[p].log[0])
 			TRY(redis_admin_write(session->redis, &write, 1));
 	}
 	return OK;

@@ -12,6 +12,8 @@
 #include "services/lib/admin/session.h"
 #include "services/lib/table/findings.h"
 
+/* Reads the meta key of each shard. Adds a warning and returns NULL if Redis is unreachable. */
+struct meta_row *owner_read_shards(const struct session *, const struct fleet *, struct findings *);
 /* Adds an error if a shard belongs to another installation. */
 struct rc owner_check(const struct session *, const struct fleet *, struct findings *);
 /* Marks the shards that have no owner as belonging to this installation. */

@@ -61,18 +61,6 @@ static void list_acls(struct printer *p, const struct config *config, struct are
 
 /* ---- Kafka's scripts ----------------------------------------------------------------- */
 
-/* Appends a single-quoted shell argument. */
-static void put_quoted(struct buf *out, const char *text)
-{
-	buf_put_char(out, '\'');
-	for (; *text; text++) {
-		if (*text == '\'')
-			buf_put_lit(out, "'\\'");
-		buf_put_char(out, *text);
-	}
-	buf_put_char(out, '\'');
-}
-
 static void put_kafka_topic(const struct printer *p, const struct topic *topic)
 {
 	struct topic_configs configs;
@@ -95,10 +83,10 @@ static void put_kafka_acl(const struct printer *p, const struct acl *acl)
 
 	buf_put_lit(p->out,
 	            "kafka-acls.sh --bootstrap-server \"$BROKERS\" --add --allow-principal ");
-	put_quoted(p->out, p->user);
+	put_shell_word(p->out, p->user);
 	buf_printf(p->out, " --resource-pattern-type %s --%s ",
 	           acl->prefixed ? "prefixed" : "literal", flag);
-	put_quoted(p->out, acl->name);
+	put_shell_word(p->out, acl->name);
 	while (rest.len) {
 		struct str operation = str_split(&rest, ' ');
 

@@ -20,7 +20,7 @@
 #include "services/lib/admin/outputs.h"
 #include "services/lib/admin/progress.h"
 #include "services/tallyctl/command.h"
-#include "services/tallyctl/publish/files.h"
+#include "services/lib/admin/publish/reference_set.h"
 #include "services/lib/admin/publish/scope_refresh.h"
 #include "services/tallyctl/topics/owner.h"
 #include "services/tallyctl/topics/topic_check.h"
@@ -41,13 +41,13 @@ struct work {
 	struct session *session;
 	struct topology topology;
 	struct found found[TOPOLOGY_TOPICS_MOST];
-	struct findings findings;
+	struct findings *findings;
 	struct replication replication;
 	struct reference_set set;
 	int32_t partitions;
 	unsigned topics_made, shards_made;
-	int64_t pin; /* new shards begin under it */
-	bool strict; /* See topic_check(). */
+	int64_t pin;     /* new shards begin under it */
+	bool strict;     /* See topic_check(). */
 	bool skip_redis; /* Redis is unavailable, and the caller reports that. */
 };
 
@@ -63,7 +63,7 @@ static struct rc tolerate(struct work *work, const struct topic *topic, struct r
 {
 	if (rc_ok(rc) || !is_optional(work, topic))
 		return rc;
-	findings_warning(&work->findings, STR("audit trail"), "%s", rc_text());
+	findings_warning(work->findings, STR("audit trail"), "%s", rc_text());
 	return OK;
 }
 
@@ -96,10 +96,10 @@ static struct rc check_single(struct work *work)
 		return OK;
 	for (unsigned i = 0; i < work->topology.count; i++)
 		warn_of_single(work->topology.topics[i].name, &work->found[i].state,
-		               &work->findings);
+		               work->findings);
 	for (size_t i = 0; i < sizeof(internal) / sizeof(internal[0]); i++)
 		if (rc_ok(kafka_cluster_topic(cluster, internal[i], &state)))
-			warn_of_single(internal[i], &state, &work->findings);
+			warn_of_single(internal[i], &state, work->findings);
 	return OK;
 }
 
@@ -131,6 +131,7 @@ static struct rc look_at_topics(struct work *work)
 {
 	struct topology *topology = &work->topology;
 
+	topology_of_workers(work->invocation->config, work->invocation->memory, topology);
 	for (unsigned i = 0; i < topology->count; i++) {
 		const struct topic *topic = &topology->topics[i];
 		struct found *found = &work->found[i];
@@ -149,7 +150,7 @@ static struct rc look_at_topics(struct work *work)
 			             topic_check(work->session, topic, &found->state,
 			                         topic_partitions(topic, work->partitions),
 			                         source_bytes(work, i), work->strict,
-			                         &work->findings, &found->message_bytes)));
+			                         work->findings, &found->message_bytes)));
 	}
 	return check_single(work);
 }
@@ -204,18 +205,11 @@ static struct rc look_at_shards(struct work *work, const struct fleet *fleet, st
 static void check_redis(struct work *work, const struct shards *shards)
 {
 	const struct fleet *fleet = shards->fleet;
-	struct meta_row *rows =
-		arena_alloc(work->invocation->memory, (size_t)fleet->partitions * sizeof(*rows));
+	const struct meta_row *rows = owner_read_shards(work->session, fleet, work->findings);
 
-	if (!rc_ok(redis_admin_metas(work->session->redis, str_from_c(fleet->worker->topic),
-	                             fleet->partitions, rows))) {
-		findings_warning(&work->findings, STR("Redis"), "existing state not checked: %s",
-		                 rc_text());
-		return;
-	}
-	for (int32_t p = 0; p < fleet->partitions; p++)
+	for (int32_t p = 0; rows && p < fleet->partitions; p++)
 		if (!shards->committed[p].exists && rows[p].exists)
-			findings_error(&work->findings, str_from_c(fleet->group),
+			findings_error(work->findings, str_from_c(fleet->group),
 			               "partition %" PRId32
 			               " has no committed offset, but Redis has its state: "
 			               "if the offset was lost, run tallyctl repair; for a new "
@@ -234,7 +228,7 @@ static struct rc check_outputs(struct work *work, const struct shards *shards)
 	TRY(outputs_read(work->session, fleet, evidence));
 	for (int32_t p = 0; p < fleet->partitions; p++)
 		if (!shards->committed[p].exists && evidence[p].cause >= 0)
-			findings_error(&work->findings, str_from_c(fleet->group),
+			findings_error(work->findings, str_from_c(fleet->group),
 			               "partition %" PRId32
 			               " has no committed offset, but its outputs are in %s: "
 			               "run tallyctl repair",
@@ -245,14 +239,12 @@ static struct rc check_outputs(struct work *work, const struct shards *shards)
 /* Another installation's state is nothing to repair: that is said once. */
 static struct rc check_for_old_state(struct work *work, const struct shards *shards)
 {
-	unsigned errors = work->findings.error_count;
+	unsigned errors = work->findings->error_count;
 
 	if (work->skip_redis)
 		return shards->missing ? check_outputs(work, shards) : OK;
-	TRY(owner_check(work->session, shards->fleet, &work->findings));
-	if (work->findings.error_count != errors)
-		return OK;
-	if (shards->missing == 0)
+	TRY(owner_check(work->session, shards->fleet, work->findings));
+	if (work->findings->error_count != errors || shards->missing == 0)
 		return OK;
 	check_redis(work, shards);
 	return check_outputs(work, shards);
@@ -293,12 +285,15 @@ static struct rc publish_reference(struct work *work, const char *const *files, 
                                    const struct fleet *fleets, unsigned fleet_count, bool all_new)
 {
 	struct reference_set *set = &work->set;
+	struct rc rc;
 
 	TRY(reference_set_open(set, work->session, count == 0));
 	work->pin = catalog_newest_end(set->catalog);
 	if (count == 0)
 		return OK;
-	TRY(publish_read_files(set, files, count));
+	rc = reference_set_read(set, files, count);
+	findings_print(&set->findings);
+	TRY(rc);
 	TRY(reference_set_write(set));
 	/* New shards begin under it; a marker is for those that are at work already. */
 	for (unsigned i = 0; i < fleet_count && !all_new; i++)
@@ -333,10 +328,10 @@ static struct rc reference_files(const struct invocation *invocation, const char
 
 static struct rc conclude_findings(const struct work *work)
 {
-	findings_print(&work->findings);
-	if (work->findings.error_count)
-		return rc_fail(RC_REFUSED, "%u error%s", work->findings.error_count,
-		               work->findings.error_count == 1 ? "" : "s");
+	findings_print(work->findings);
+	if (work->findings->error_count)
+		return rc_fail(RC_REFUSED, "%u error%s", work->findings->error_count,
+		               work->findings->error_count == 1 ? "" : "s");
 	return OK;
 }
 
@@ -365,7 +360,7 @@ static struct rc make_cursors(struct work *work, const char *const *files, unsig
 	for (unsigned i = 0; i < count; i++)
 		TRY(commit_first(work, &shards[i]));
 	for (unsigned i = 0; i < count; i++)
-		TRY(owner_mark(work->session, &fleets[i], &work->findings));
+		TRY(owner_mark(work->session, &fleets[i], work->findings));
 	return OK;
 }
 
@@ -393,22 +388,22 @@ static struct rc check_prefix(struct work *work)
 	struct arena *arena = work->invocation->memory;
 	bool is_new = !any_exists(work);
 
-	for (int i = 0; workers[i] && !work->findings.error_count; i++) {
+	for (int i = 0; workers[i] && !work->findings->error_count; i++) {
 		struct fleet fleet = { .worker = workers[i],
 			               .topic = connection_topic(config, workers[i]->topic, arena),
 			               .group = connection_group(config, workers[i], arena),
 			               .partitions = work->partitions };
 		struct shards shards = { .fleet = &fleet };
-		unsigned warnings = work->findings.warning_count;
+		unsigned warnings = work->findings->warning_count;
 
 		if (exists(work, fleet.topic))
 			continue;
-		TRY(owner_check(work->session, &fleet, &work->findings));
-		if (work->findings.warning_count != warnings)
+		TRY(owner_check(work->session, &fleet, work->findings));
+		if (work->findings->warning_count != warnings)
 			break; /* Redis is away */
 		shards.committed =
 			arena_zalloc(arena, (size_t)fleet.partitions * sizeof(*shards.committed));
-		if (is_new && !work->findings.error_count)
+		if (is_new && !work->findings->error_count)
 			check_redis(work, &shards);
 	}
 	return OK;
@@ -429,11 +424,10 @@ static struct rc create(struct work *work)
 		                   partitions ? (int32_t)partitions : PARTITIONS, (int)replicas);
 	work->partitions = (int32_t)partitions;
 	TRY(invocation_open_session(invocation));
-	topology_of_workers(invocation->config, invocation->memory, &work->topology);
 	TRY(look_at_topics(work));
-	if (!work->findings.error_count)
+	if (!work->findings->error_count)
 		TRY(check_prefix(work));
-	if (work->findings.error_count)
+	if (work->findings->error_count)
 		return conclude_findings(work);
 	TRY(make_topics(work, (int)replicas));
 	return make_cursors(work, files, file_count);
@@ -442,12 +436,10 @@ static struct rc create(struct work *work)
 /* Finds what check tells. */
 static struct rc look(struct work *work)
 {
-	struct invocation *invocation = work->invocation;
 	struct fleet fleets[FLEETS_MOST];
 	struct shards shards;
 	unsigned count;
 
-	topology_of_workers(invocation->config, invocation->memory, &work->topology);
 	TRY(look_at_topics(work));
 	for (unsigned i = 0; i < work->topology.count; i++) {
 		const struct topic *topic = &work->topology.topics[i];
@@ -455,19 +447,19 @@ static struct rc look(struct work *work)
 		if (work->found[i].state.exists)
 			continue;
 		if (is_optional(work, topic))
-			findings_warning(&work->findings, str_from_c(topic->name),
+			findings_warning(work->findings, str_from_c(topic->name),
 			                 "does not exist or is hidden from this Kafka user, whose "
 			                 "changes are therefore not recorded: run tallyctl topics "
 			                 "create, and grant Write");
 		else
-			findings_error(&work->findings, str_from_c(topic->name),
+			findings_error(work->findings, str_from_c(topic->name),
 			               "does not exist: run tallyctl topics create");
 	}
-	if (work->findings.error_count)
+	if (work->findings->error_count)
 		return OK;
 	TRY(session_fleets(work->session, NULL, fleets, &count));
 	for (unsigned i = 0; i < count; i++) {
-		unsigned errors = work->findings.error_count;
+		unsigned errors = work->findings->error_count;
 		bool unused = false;
 
 		TRY(look_at_shards(work, &fleets[i], &shards));
@@ -478,9 +470,9 @@ static struct rc look(struct work *work)
 			unused = false;
 		if (shards.missing)
 			(unused ? findings_warning : findings_error)(
-				&work->findings, str_from_c(fleets[i].group),
+				work->findings, str_from_c(fleets[i].group),
 				"%u partitions have no committed offset%s", shards.missing,
-				work->findings.error_count == errors
+				work->findings->error_count == errors
 					? ": run tallyctl topics create"
 					: "");
 	}
@@ -496,29 +488,26 @@ static struct rc check(struct work *work)
 	TRY(invocation_int(work->invocation, "--partitions", 1, PARTITIONS_MOST, 0, &partitions));
 	work->partitions = (int32_t)partitions;
 	TRY(replication_read(work->session, &work->replication));
-	replication_warn(&work->replication, &work->findings);
+	replication_warn(&work->replication, work->findings);
 	rc = look(work);
 	if (rc_ok(rc))
 		return conclude_findings(work);
-	findings_print(&work->findings); /* A partition without a leader explains the failure. */
+	findings_print(work->findings); /* A partition without a leader explains the failure. */
 	return rc;
 }
 
 struct rc topics_look(struct invocation *invocation, struct findings *out)
 {
-	struct work work = {
-		.invocation = invocation, .session = invocation->session, .pin = -1, .strict = true
-	};
+	struct work work = { .invocation = invocation,
+		             .session = invocation->session,
+		             .pin = -1,
+		             .findings = out,
+		             .strict = true };
 	struct str store;
-	struct rc rc;
 
 	work.skip_redis =
 		!rc_ok(redis_admin_store(invocation->session->redis, invocation->memory, &store));
-	findings_init(&work.findings);
-	rc = look(&work);
-	findings_release(out);
-	*out = work.findings;
-	return rc;
+	return look(&work);
 }
 
 static void say_text(const struct work *work, bool checked)
@@ -537,8 +526,8 @@ static void say_text(const struct work *work, bool checked)
 		           found->state.replicas, found->state.replicas == 1 ? "" : "s", how);
 	}
 	if (checked) {
-		buf_printf(out, "%u errors, %u warnings\n", work->findings.error_count,
-		           work->findings.warning_count);
+		buf_printf(out, "%u errors, %u warnings\n", work->findings->error_count,
+		           work->findings->warning_count);
 		return;
 	}
 	buf_printf(out, "%u topics and %u shards created", work->topics_made, work->shards_made);
@@ -549,9 +538,8 @@ static void say_text(const struct work *work, bool checked)
 
 static void say_json(const struct work *work, bool checked)
 {
-	struct json j = json_to(work->invocation->out);
+	struct json j = json_begin(work->invocation->out);
 
-	json_open(&j, '{');
 	json_put_open(&j, "topics", '[');
 	for (unsigned i = 0; i < work->topology.count; i++) {
 		json_open(&j, '{');
@@ -564,8 +552,8 @@ static void say_json(const struct work *work, bool checked)
 		json_close(&j, '}');
 	}
 	json_close(&j, ']');
-	json_put_i64(&j, "errors", work->findings.error_count);
-	json_put_i64(&j, "warnings", work->findings.warning_count);
+	json_put_i64(&j, "errors", work->findings->error_count);
+	json_put_i64(&j, "warnings", work->findings->warning_count);
 	json_put_i64(&j, "topics_created", work->topics_made);
 	json_put_i64(&j, "shards_created", work->shards_made);
 	json_put_i64(&j, "pin", work->pin);
@@ -576,10 +564,13 @@ static void say_json(const struct work *work, bool checked)
 
 static struct rc run(struct invocation *invocation, struct rc (*command)(struct work *))
 {
-	struct work work = { .invocation = invocation, .session = invocation->session, .pin = -1 };
+	SCOPED_FINDINGS(findings);
+	struct work work = { .invocation = invocation,
+		             .session = invocation->session,
+		             .findings = &findings,
+		             .pin = -1 };
 	struct rc rc;
 
-	findings_init(&work.findings);
 	reference_set_init(&work.set);
 	rc = command(&work);
 	if ((rc_ok(rc) || rc.code == RC_REFUSED) && work.topology.count) {
@@ -589,7 +580,6 @@ static struct rc run(struct invocation *invocation, struct rc (*command)(struct 
 			say_text(&work, command == check);
 	}
 	reference_set_release(&work.set);
-	findings_release(&work.findings);
 	return rc;
 }
 

@@ -8,8 +8,7 @@
 #include "services/lib/table/findings.h"
 #include "services/tallyctl/command.h"
 
-/* Replaces the content of `out`, which must be initialized. Limited retention of an input topic is
- * reported as an error. */
+/* `out` must be empty. Limited retention of an input topic is reported as an error. */
 struct rc topics_look(struct invocation *, struct findings *out);
 
 #endif

@@ -23,14 +23,6 @@ static struct str version_of(const struct group_member *member)
 	return member->version.len ? member->version : STR("0.2.0 or earlier");
 }
 
-static void put_shell_word(const char *word, struct buf *out)
-{
-	buf_put_lit(out, " '");
-	for (; *word; word++)
-		buf_put(out, *word == '\'' ? STR("'\\''") : str_of(word, 1));
-	buf_put_char(out, '\'');
-}
-
 /* Repeats the command's flags, so that it performs exactly the upgrade that was compared. */
 static struct str finishing_command(const struct upgrade *u)
 {
@@ -40,9 +32,9 @@ static struct str finishing_command(const struct upgrade *u)
 	for (const struct flag *flag = upgrade_flags; flag->name; flag++) {
 		if (!invocation_has(u->invocation, flag->name) || strcmp(flag->name, "--yes") == 0)
 			continue;
-		buf_printf(&out, " %s", flag->name);
+		buf_printf(&out, " %s%s", flag->name, flag->value_name ? " " : "");
 		if (flag->value_name)
-			put_shell_word(invocation_text(u->invocation, flag->name), &out);
+			put_shell_word(&out, invocation_text(u->invocation, flag->name));
 	}
 	return buf_str(&out);
 }
@@ -161,8 +153,7 @@ void upgrade_print_json(const struct upgrade *u, struct buf *out)
 		json_put_text(&j, "kind", kind_names[step->kind]);
 		json_put_str(&j, "do", step->action);
 		json_put_text(&j, "undo", rollback_notes[step->kind]);
-		json_put_str(&j, "not_yet",
-		             step->blocked_by ? str_from_c(step->blocked_by) : str_of(NULL, 0));
+		json_put_text(&j, "not_yet", step->blocked_by);
 		json_close(&j, '}');
 	}
 	json_close(&j, ']');
