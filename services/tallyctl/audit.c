@@ -97,15 +97,15 @@ static void print_json(const struct audit_trail *trail, struct buf *out)
 	json_end(&json);
 }
 
-static struct rc list(struct invocation *invocation, struct session *session,
-                      struct audit_trail *trail)
+static struct rc list(struct invocation *invocation, struct audit_trail *trail)
 {
-	TRY(audit_trail_read(trail, session));
+	TRY(audit_trail_read(trail, invocation->session));
 	if (trail->unreadable)
-		session_notify(session, "warning: invalid records in the audit topic: %" PRId64,
+		session_notify(invocation->session,
+		               "warning: invalid records in the audit topic: %" PRId64,
 		               trail->unreadable);
 	if (trail->deleted)
-		session_notify(session,
+		session_notify(invocation->session,
 		               "warning: the oldest %" PRId64 " audit records were deleted",
 		               trail->deleted);
 	if (invocation_has(invocation, "--csv"))
@@ -131,7 +131,7 @@ struct rc command_audit(struct invocation *invocation)
 	if (invocation->json && invocation_has(invocation, "--csv"))
 		return rc_fail(RC_USAGE, "--json and --csv cannot be combined");
 	audit_trail_init(&trail, &filter);
-	rc = list(invocation, invocation->session, &trail);
+	rc = list(invocation, &trail);
 	audit_trail_release(&trail);
 	return rc;
 }

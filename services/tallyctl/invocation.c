@@ -66,16 +66,14 @@ struct rc invocation_timeout(const struct invocation *invocation, int64_t minimu
 static struct rc find_worker(const char *name, const struct worker **out)
 {
 	SCOPED_BUF(names);
-	struct rc rc;
 
 	*out = worker_find(str_from_c(name));
 	if (*out)
 		return OK;
 	for (int i = 0; workers[i]; i++)
 		buf_printf(&names, "%s%s", i ? ", " : "", workers[i]->name);
-	rc = rc_fail(RC_USAGE, "unknown worker %s; use one of %.*s", name, (int)names.len,
-	             names.ptr);
-	return rc;
+	return rc_fail(RC_USAGE, "unknown worker %s; use one of %.*s", name, (int)names.len,
+	               names.ptr);
 }
 
 struct rc invocation_worker(const struct invocation *invocation, const struct worker **out)

@@ -97,7 +97,6 @@ static bool has_contacts(struct str kind)
 static struct rc unknown_kind(struct str kind)
 {
 	SCOPED_BUF(words);
-	struct rc rc;
 
 	for (size_t i = 0; i < sizeof(scopes) / sizeof(scopes[0]); i++)
 		buf_printf(&words, "%s, ", scopes[i]);
@@ -109,9 +108,8 @@ static struct rc unknown_kind(struct str kind)
 				buf_printf(&words, "%.*s, ", (int)key->prefix.len - 1,
 				           key->prefix.ptr);
 	}
-	rc = rc_fail(RC_USAGE, "%.*s: unknown kind; use one of %.*s", STR_ARG(kind),
-	             (int)words.len - 2, words.ptr);
-	return rc;
+	return rc_fail(RC_USAGE, "%.*s: unknown kind; use one of %.*s", STR_ARG(kind),
+	               (int)words.len - 2, words.ptr);
 }
 
 static struct rc find_keys(struct asking *a)
@@ -186,7 +184,6 @@ static struct rc follow_archived(struct asking *a, struct found *order)
 
 static struct rc ask(struct asking *a, bool for_values)
 {
-	a->session = a->invocation->session;
 	TRY(invocation_open_session(a->invocation));
 	for (unsigned i = 0; i < a->count; i++) {
 		struct found *key = &a->keys[i];
@@ -294,17 +291,12 @@ const struct flag key_flags[] = {
 
 struct rc command_key(struct invocation *invocation)
 {
-	struct asking *a = arena_zalloc(invocation->memory, sizeof(*a));
+	struct asking a = { .invocation = invocation, .session = invocation->session };
 	bool asked = invocation_has(invocation, "--redis");
-	struct rc rc;
 
-	a->invocation = invocation;
-	rc = find_keys(a);
-	if (rc_ok(rc) && (asked || invocation->config->redis_mode == REDIS_CLUSTER))
-		rc = ask(a, asked);
-	if (rc_ok(rc) && invocation->json)
-		say_json(a, asked);
-	else if (rc_ok(rc))
-		say_text(a, asked);
-	return rc;
+	TRY(find_keys(&a));
+	if (asked || invocation->config->redis_mode == REDIS_CLUSTER)
+		TRY(ask(&a, asked));
+	(invocation->json ? say_json : say_text)(&a, asked);
+	return OK;
 }

@@ -31,19 +31,11 @@ const struct flag link_flags[] = {
 	NO_FLAGS,
 };
 
-static const struct str kinds[] = { STR_INIT("payee"),  STR_INIT("team"),    STR_INIT("city"),
-	                            STR_INIT("region"), STR_INIT("partner"), STR_INIT("company") };
-#define KINDS ARRAY_LENGTH(kinds)
-
 static struct rc parse_scope(const struct invocation *invocation, struct web_pass *pass)
 {
-	bool known = false;
-
 	if (invocation->word_count)
 		pass->kind = str_from_c(invocation->words[0]);
-	for (size_t i = 0; i < KINDS; i++)
-		known |= pass->kind.ptr && str_eq(pass->kind, kinds[i]);
-	if (!known)
+	if (str_word_index(STR("payee|team|city|region|partner|company"), '|', pass->kind) < 0)
 		return rc_fail(RC_USAGE,
 		               "KIND must be payee, team, city, region, partner or company");
 	if (str_eq(pass->kind, STR("company"))) {
@@ -88,14 +80,18 @@ static struct rc unknown_scope(struct str kind, struct str id)
 	               STR_ARG(kind), STR_ARG(id));
 }
 
-static struct rc check_pass(struct session *session, const struct web_pass *pass, struct str *name)
+static struct rc check_pass(const struct invocation *invocation, const struct web_pass *pass,
+                            struct str *name)
 {
 	const struct reference_snapshot *snapshot;
 	const struct reference *ref;
 
-	TRY(session_snapshot(session, &snapshot));
+	if (str_eq(pass->kind, STR("company")) && !pass->holder_id.ptr)
+		return OK;
+	TRY(invocation_open_session(invocation));
+	TRY(session_snapshot(invocation->session, &snapshot));
 	ref = &snapshot->reference;
-	*name = arena_str(session->memory, reference_name(ref, pass->kind, pass->id));
+	*name = arena_str(invocation->memory, reference_name(ref, pass->kind, pass->id));
 	if (!str_eq_c(pass->kind, "company") && !is_known(ref, pass, pass->issued_ms))
 		return unknown_scope(pass->kind, pass->id);
 	if (pass->holder_id.ptr && !payee_is_published(ref, pass->holder_id))
@@ -105,15 +101,6 @@ static struct rc check_pass(struct session *session, const struct web_pass *pass
 		               "link: the person's last day has passed, so the dashboard would "
 		               "reject the link; use tallyctl statement for a leaver's pay");
 	return OK;
-}
-
-static struct rc find_scope(const struct invocation *invocation, const struct web_pass *pass,
-                            struct str *name)
-{
-	if (str_eq(pass->kind, STR("company")) && !pass->holder_id.ptr)
-		return OK;
-	TRY(invocation_open_session(invocation));
-	return check_pass(invocation->session, pass, name);
 }
 
 static struct rc read_key(const struct invocation *invocation, struct str *key)
@@ -220,8 +207,7 @@ static void print(struct invocation *invocation, const struct web_pass *pass, st
 		        name.len ? ", " : "", STR_ARG(name), pass->pay ? " with pay" : "", until);
 		return;
 	}
-	j = json_to(invocation->out);
-	json_open(&j, '{');
+	j = json_begin(invocation->out);
 	json_put_str(&j, "url", url);
 	json_put_str(&j, "kind", pass->kind);
 	json_put_str(&j, "id", pass->id);
@@ -253,7 +239,7 @@ static struct rc run_issue(struct invocation *invocation)
 	TRY(parse_scope(invocation, &pass));
 	TRY(invocation_int(invocation, "--days", 1, MAX_DAYS, DEFAULT_DAYS, &days));
 	TRY(read_key(invocation, &key));
-	TRY(find_scope(invocation, &pass, &name));
+	TRY(check_pass(invocation, &pass, &name));
 	pass.pay = pass.pay || str_eq(pass.kind, STR("payee"));
 	pass.until_s = (pass.issued_ms + days * MS_PER_DAY) / MS_PER_SECOND;
 	token = web_pass_sign(&pass, key, invocation->memory);

@@ -22,35 +22,22 @@ struct listing {
 	struct session *session;
 	struct alert *alerts;
 	unsigned count, capacity;
-	struct str *keys; /* The keys of the alerts to read. */
-	unsigned key_count, key_capacity;
+	struct id_map keys; /* The keys of the alerts to read, as struct str. */
 };
 
 /* ---- which ones ---------------------------------------------------------------- */
 
-static void add_key(struct listing *l, struct str alert_key)
-{
-	ARENA_ROOM(l->session->memory, l->keys, l->key_count, l->key_capacity);
-	l->keys[l->key_count++] = arena_str(l->session->memory, alert_key);
-}
-
 static struct rc add_scanned(void *self, struct str name)
 {
-	add_key(self, str_from(name, PREFIX.len));
+	id_map_intern(self, str_from(name, PREFIX.len));
 	return OK;
 }
 
-/* SCAN can return a key twice, so duplicates are removed. */
+/* SCAN can return a key twice, but the map keeps it once. */
 static struct rc find_all(struct listing *l)
 {
-	unsigned kept = 0;
-
-	TRY(redis_admin_scan_names(l->session->redis, PREFIX, add_scanned, l));
-	SORT_N(l->keys, l->key_count, id_map_by_id);
-	for (unsigned i = 0; i < l->key_count; i++)
-		if (kept == 0 || !str_eq(l->keys[i], l->keys[kept - 1]))
-			l->keys[kept++] = l->keys[i];
-	l->key_count = kept;
+	TRY(redis_admin_scan_names(l->session->redis, PREFIX, add_scanned, &l->keys));
+	id_map_sort(&l->keys, id_map_by_id);
 	return OK;
 }
 
@@ -61,7 +48,7 @@ static struct rc find_firing(struct listing *l)
 	TRY(redis_admin_value(l->session->redis, key_prefix(KEY_FIRING_ALERTS), l->session->memory,
 	                      &value));
 	for (unsigned i = 0; i + 1 < value.count; i += 2)
-		add_key(l, value.items[i]);
+		id_map_get(&l->keys, value.items[i]);
 	return OK;
 }
 
@@ -79,13 +66,12 @@ static struct rc read_some(struct listing *l, unsigned from, unsigned count, boo
 	struct arena *memory = l->session->memory;
 	struct redis_ask *asks = arena_alloc(memory, count * sizeof(*asks));
 	struct redis_value values[BATCH_KEYS];
+	const struct str *keys = l->keys.items;
 	struct meta_row meta;
 
-	for (unsigned i = 0; i < count; i++) {
-		struct str parts[] = { PREFIX, l->keys[from + i] };
-
-		asks[i] = (struct redis_ask){ arena_join(memory, parts, 2), REDIS_STRING };
-	}
+	for (unsigned i = 0; i < count; i++)
+		asks[i] = (struct redis_ask){ key_with_id(KEY_ALERT, keys[from + i], memory),
+			                      REDIS_STRING };
 	TRY(redis_admin_read(l->session->redis, STR("signals"), 1, &meta, asks, count, memory,
 	                     values));
 	for (unsigned i = 0; i < count; i++) {
@@ -103,11 +89,8 @@ static struct rc read_some(struct listing *l, unsigned from, unsigned count, boo
 static struct rc read_alerts(struct listing *l, bool all)
 {
 	TRY(all ? find_all(l) : find_firing(l));
-	for (unsigned from = 0; from < l->key_count; from += BATCH_KEYS) {
-		unsigned left = l->key_count - from;
-
-		TRY(read_some(l, from, MIN(left, BATCH_KEYS), all));
-	}
+	for (unsigned from = 0; from < l->keys.count; from += BATCH_KEYS)
+		TRY(read_some(l, from, MIN(l->keys.count - from, BATCH_KEYS), all));
 	SORT_N(l->alerts, l->count, latest_first);
 	return OK;
 }
@@ -223,7 +206,8 @@ const struct flag alerts_flags[] = {
 struct rc command_alerts(struct invocation *invocation)
 {
 	bool all = invocation_has(invocation, "--all");
-	struct listing l = { .session = invocation->session };
+	struct listing l = { .session = invocation->session,
+		             .keys = ID_MAP(struct str, invocation->memory) };
 
 	TRY(invocation_no_words(invocation));
 	progress_warn_if_behind(l.session, "alerts");

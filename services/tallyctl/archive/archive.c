@@ -45,8 +45,8 @@ struct archiving {
 	bool dry_run, restores;
 	int64_t before_ms, rate;
 	struct paced_sender sender;
-	struct draft *drafts; /* One per shard. */
-	struct arena scratch; /* Cleared for each order. */
+	struct draft *drafts;  /* One per shard. */
+	struct arena *scratch; /* Cleared for each order. */
 	int64_t scanned, moved, bytes;
 	int64_t printed_ms; /* When progress was last printed. */
 };
@@ -100,7 +100,6 @@ static struct rc prepare(struct archiving *a)
 	TRY(invocation_no_words(a->invocation));
 	TRY(read_age(a));
 	TRY(invocation_int(a->invocation, "--rate", 1, MAX_RATE, DEFAULT_RATE, &a->rate));
-	a->session = a->invocation->session;
 	TRY(session_fleet(a->session, &orders_worker, &a->fleet));
 	if (!a->restores) {
 		TRY(logic_needs(a->session, orders_worker.name, orders_entity()->archive_since,
@@ -193,8 +192,8 @@ static struct rc archive_if_old(void *self, int32_t partition, struct str id, st
 
 	a->scanned++;
 	print_progress(a);
-	arena_clear(&a->scratch);
-	if (!data_decode(&order_type, text, &order, &a->scratch) || !str_eq(order.order_id, id) ||
+	arena_clear(a->scratch);
+	if (!data_decode(&order_type, text, &order, a->scratch) || !str_eq(order.order_id, id) ||
 	    !is_old(a, &order))
 		return OK;
 	bytes = DOCUMENT_FRAME_BYTES + escaped_bytes(id) + escaped_bytes(text);
@@ -301,21 +300,6 @@ static void print_result(const struct archiving *a)
 	}
 }
 
-static struct rc archive(struct archiving *a)
-{
-	struct rc rc;
-
-	TRY(prepare(a));
-	setpriority(PRIO_PROCESS, 0, NICE); /* Yield to workers on this machine. */
-	a->printed_ms = progress_now_ms();
-	paced_sender_init(&a->sender, a->session, &a->fleet, a->rate);
-	rc = a->restores ? restore_all(a) : archive_old(a);
-	paced_sender_release(&a->sender);
-	if (rc_ok(rc))
-		print_result(a);
-	return rc;
-}
-
 const struct flag archive_flags[] = {
 	{ "--older-than", "DAYS",
 	  "archive orders that had no event for this long, such as 400d (at least 30d)" },
@@ -327,11 +311,19 @@ const struct flag archive_flags[] = {
 
 struct rc command_archive(struct invocation *invocation)
 {
-	struct archiving a = { .invocation = invocation };
+	SCOPED_ARENA(scratch, 65536);
+	struct archiving a = { .invocation = invocation,
+		               .session = invocation->session,
+		               .scratch = &scratch };
 	struct rc rc;
 
-	arena_init(&a.scratch, 65536);
-	rc = archive(&a);
-	arena_release(&a.scratch);
+	TRY(prepare(&a));
+	setpriority(PRIO_PROCESS, 0, NICE); /* Yield to workers on this machine. */
+	a.printed_ms = progress_now_ms();
+	paced_sender_init(&a.sender, a.session, &a.fleet, a.rate);
+	rc = a.restores ? restore_all(&a) : archive_old(&a);
+	paced_sender_release(&a.sender);
+	if (rc_ok(rc))
+		print_result(&a);
 	return rc;
 }

@@ -18,7 +18,7 @@
 struct expiring {
 	struct session *session;
 	uint64_t deleted, kept; /* Counted in payee months. */
-	struct arena memory;
+	struct arena *memory;
 };
 
 static struct str month_of(struct str name)
@@ -30,17 +30,15 @@ static struct rc expire(void *self, struct str found)
 {
 	struct expiring *x = self;
 	struct redis_admin *redis = x->session->redis;
-	struct str name = arena_str(&x->memory, found), *names;
+	struct str name = arena_str(x->memory, found), *names;
 	const struct config *config = x->session->config;
 	struct redis_value lines;
 	unsigned count = 0;
 
-	TRY(redis_admin_value(redis, name, &x->memory, &lines));
-	names = arena_alloc(&x->memory, (lines.count / 2 + 1) * sizeof(*names));
+	TRY(redis_admin_value(redis, name, x->memory, &lines));
+	names = arena_alloc(x->memory, (lines.count / 2 + 1) * sizeof(*names));
 	for (unsigned i = 0; i + 1 < lines.count; i += 2)
-		names[count++] =
-			arena_join(&x->memory,
-		                   (struct str[]){ key_prefix(KEY_COMMISSION), lines.items[i] }, 2);
+		names[count++] = key_with_id(KEY_COMMISSION, lines.items[i], x->memory);
 	names[count++] = name;
 	TRY(redis_admin_expire(redis, names, count,
 	                       expiry_ms(month_of(name), config->lines_expire_months)));
@@ -48,7 +46,7 @@ static struct rc expire(void *self, struct str found)
 		x->deleted++;
 	else
 		x->kept++;
-	arena_clear(&x->memory);
+	arena_clear(x->memory);
 	return OK;
 }
 
@@ -78,19 +76,14 @@ static void print_result(const struct expiring *x, struct invocation *invocation
 
 struct rc command_lines_expire(struct invocation *invocation)
 {
-	struct expiring x = { .deleted = 0 };
-	struct rc rc;
+	SCOPED_ARENA(memory, 65536);
+	struct expiring x = { .session = invocation->session, .memory = &memory };
 
 	TRY(invocation_no_words(invocation));
-	arena_init(&x.memory, 1U << 16);
 	audit_describe(invocation->audit, "lines expire", STR(""), "lines.expire.months: %" PRId64,
 	               invocation->config->lines_expire_months);
-	x.session = invocation->session;
-	rc = audit_start_offline(invocation->audit);
-	if (rc_ok(rc))
-		rc = redis_admin_scan_names(x.session->redis, key_prefix(KEY_LINES), expire, &x);
-	if (rc_ok(rc))
-		print_result(&x, invocation);
-	arena_release(&x.memory);
-	return rc;
+	TRY(audit_start_offline(invocation->audit));
+	TRY(redis_admin_scan_names(x.session->redis, key_prefix(KEY_LINES), expire, &x));
+	print_result(&x, invocation);
+	return OK;
 }

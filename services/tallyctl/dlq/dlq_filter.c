@@ -44,7 +44,6 @@ static struct rc unknown_reason(const char *code)
 {
 	struct spelling near = spelling_of(str_from_c(code));
 	SCOPED_BUF(codes);
-	struct rc rc;
 
 	for (unsigned i = REASON_NONE + 1; i < REASON_COUNT; i++)
 		spelling_try(&near, str_from_c(reason_code((enum reason)i)));
@@ -53,9 +52,8 @@ static struct rc unknown_reason(const char *code)
 		               STR_ARG(near.best));
 	for (unsigned i = REASON_NONE + 1; i < REASON_COUNT; i++)
 		buf_printf(&codes, "%s%s", codes.len ? ", " : "", reason_code((enum reason)i));
-	rc = rc_fail(RC_USAGE, "--reason %s: unknown reason; use one of %.*s", code,
-	             STR_ARG(buf_str(&codes)));
-	return rc;
+	return rc_fail(RC_USAGE, "--reason %s: unknown reason; use one of %.*s", code,
+	               STR_ARG(buf_str(&codes)));
 }
 
 static struct rc read_reasons(const struct invocation *invocation, struct dlq_filter *out)

@@ -378,8 +378,7 @@ static struct rc measure_day(struct doctor *d, const struct fleet *fleet, int64_
 
 		TRY(kafka_cluster_offset_at(d->session->cluster, fleet->topic, p, since_ms, &from));
 		day += spans[p].end > from ? spans[p].end - from : 0;
-		if (newest.end - newest.start > SAMPLE_RECORDS)
-			newest.start = newest.end - SAMPLE_RECORDS;
+		newest.start = MAX(newest.start, newest.end - SAMPLE_RECORDS);
 		if (sample.records < SAMPLE_RECORDS && newest.end > newest.start)
 			TRY(kafka_cluster_read_span(d->session->cluster, fleet->topic, p, newest,
 			                            add_to_sample, &sample, &next));
@@ -524,21 +523,27 @@ static void run_check(struct doctor *d, const struct check *check, struct json *
 	*warnings += f.warning_count;
 }
 
-static struct rc run_checks(struct doctor *d)
+const struct flag doctor_flags[] = {
+	{ "--stall-timeout", "SECONDS",
+	  "report an error if a shard with pending records makes no progress for this long "
+	  "(default: 30)" },
+	NO_FLAGS,
+};
+
+struct rc command_doctor(struct invocation *invocation)
 {
-	struct invocation *invocation = d->invocation;
+	struct doctor d = { .invocation = invocation, .session = invocation->session };
 	struct json j = json_to(invocation->out);
 	unsigned errors = 0, warnings = 0;
 
 	TRY(invocation_no_words(invocation));
-	TRY(invocation_int(invocation, "--stall-timeout", 1, 3600, STALL_S, &d->stall_s));
-	d->session = invocation->session;
+	TRY(invocation_int(invocation, "--stall-timeout", 1, 3600, STALL_S, &d.stall_s));
 	if (invocation->json) {
 		json_open(&j, '{');
 		json_put_open(&j, "checks", '[');
 	}
 	for (size_t i = 0; i < ARRAY_LENGTH(checks); i++)
-		run_check(d, &checks[i], invocation->json ? &j : NULL, &errors, &warnings);
+		run_check(&d, &checks[i], invocation->json ? &j : NULL, &errors, &warnings);
 	if (invocation->json) {
 		json_close(&j, ']');
 		json_put_i64(&j, "errors", errors);
@@ -549,16 +554,4 @@ static struct rc run_checks(struct doctor *d)
 	}
 	return errors ? rc_fail(RC_REFUSED, "%u problem%s found", errors, errors == 1 ? "" : "s")
 	              : OK;
-}
-
-const struct flag doctor_flags[] = {
-	{ "--stall-timeout", "SECONDS",
-	  "report an error if a shard with pending records makes no progress for this long "
-	  "(default: 30)" },
-	NO_FLAGS,
-};
-
-struct rc command_doctor(struct invocation *invocation)
-{
-	return run_checks(&(struct doctor){ .invocation = invocation });
 }

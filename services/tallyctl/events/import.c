@@ -246,7 +246,7 @@ static void print_text(const struct invocation *invocation, const struct import_
 		                                              : "");
 }
 
-static struct rc run(struct invocation *invocation, struct session *session, struct buf *buffers)
+static struct rc run(struct invocation *invocation, struct buf *buffers)
 {
 	struct import_request request = { .file_count = 0 };
 	struct json json = json_to(invocation->out);
@@ -256,14 +256,14 @@ static struct rc run(struct invocation *invocation, struct session *session, str
 
 	TRY(read_options(invocation, &request));
 	if (invocation_has(invocation, "--list"))
-		return import_print_runs(invocation, session);
+		return import_print_runs(invocation);
 	if (!request.undo)
 		memory_set_advice("split the files or allow more memory, and then import again");
 	TRY(read_files(invocation, buffers, &request));
 	TRY(import_review_start(invocation, &request, &review));
 	TRY(invocation_open_session(invocation));
 	for (;;) {
-		rc = import_files(session, &request, &result);
+		rc = import_files(invocation->session, &request, &result);
 		findings_print(&result.findings);
 		if (!import_review_step(&review, &result.proposal, &result.bridges, rc))
 			break;
@@ -285,9 +285,8 @@ struct rc command_import(struct invocation *invocation)
 {
 	unsigned count = invocation->word_count + 1;
 	struct buf *buffers = arena_zalloc(invocation->memory, count * sizeof(*buffers));
-	struct rc rc;
+	struct rc rc = run(invocation, buffers);
 
-	rc = run(invocation, invocation->session, buffers);
 	for (unsigned i = 0; i < count; i++)
 		buf_release(&buffers[i]);
 	return rc;

@@ -18,26 +18,23 @@ void import_print_run(const struct import_run *run, struct buf *out)
 	buf_printf(out, "  events: %u%s\n", run->events, run->undo_events ? "  undone" : "");
 }
 
-static void put_json(const struct import_runs *runs, struct buf *out)
-{
-	struct json json = json_begin(out);
-
-	import_runs_put_json(runs, &json);
-	json_end(&json);
-}
-
-struct rc import_print_runs(struct invocation *invocation, struct session *session)
+struct rc import_print_runs(struct invocation *invocation)
 {
 	struct import_runs runs;
 
 	TRY(invocation_open_session(invocation));
-	TRY(import_list(session, &runs));
-	if (invocation->json)
-		put_json(&runs, invocation->out);
-	else if (!runs.count)
+	TRY(import_list(invocation->session, &runs));
+	if (invocation->json) {
+		struct json json = json_begin(invocation->out);
+
+		import_runs_put_json(&runs, &json);
+		json_end(&json);
+		return OK;
+	}
+	if (!runs.count)
 		buf_printf(invocation->out, "No import has sent events in the last %d days.\n",
 		           IMPORT_UNDO_DAYS);
-	for (unsigned i = 0; i < runs.count && !invocation->json; i++)
+	for (unsigned i = 0; i < runs.count; i++)
 		import_print_run(&runs.items[i], invocation->out);
 	return OK;
 }

@@ -50,7 +50,7 @@ bool import_review_step(struct import_review *, const struct import_proposal *,
 struct rc import_review_finish(struct import_review *, const struct import_proposal *,
                                struct rc outcome);
 
-struct rc import_print_runs(struct invocation *, struct session *);
+struct rc import_print_runs(struct invocation *);
 void import_print_run(const struct import_run *, struct buf *out);
 
 #endif

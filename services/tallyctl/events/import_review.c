@@ -189,8 +189,7 @@ static bool choose_column(struct import_review *review, const struct import_prop
 		                                       sizeof(struct import_choice)),
 	};
 
-	for (const struct import_column *c = proposal->columns;
-	     c < proposal->columns + proposal->column_count; c++)
+	FOR_EACH_N (const struct import_column, c, proposal->columns, proposal->column_count)
 		question.choices[question.choice_count++] =
 			(struct import_choice){ .key = str_from_c(c->key),
 			                        .label = arena_printf(arena, "%s (%s)", c->heading,

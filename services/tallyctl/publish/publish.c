@@ -19,9 +19,8 @@
 /* The changes go to stderr, because programs read the summary line on stdout. */
 static void print_changes(struct str changes, struct arena *arena)
 {
-	struct buf line;
+	struct buf line = { .arena = arena };
 
-	buf_init(&line, arena);
 	while (changes.len) {
 		buf_clear(&line);
 		visible_put(&line, str_split(&changes, '\n'), VISIBLE_LINE);
@@ -31,9 +30,8 @@ static void print_changes(struct str changes, struct arena *arena)
 
 static void print_pay(const struct pay_preview *pay, struct arena *arena)
 {
-	struct buf text;
+	struct buf text = { .arena = arena };
 
-	buf_init(&text, arena);
 	pay_changes_put_text(&pay->changes, PAY_ROWS_MAX, &text);
 	if (pay->changes.count && pay->recalculate_since.ptr)
 		buf_printf(&text,

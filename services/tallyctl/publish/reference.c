@@ -24,10 +24,8 @@
 
 struct listing {
 	struct invocation *invocation;
-	struct session *session;
 	struct reference_set set;
 	int64_t at_ms;
-	struct record_table *table; /* The table of the current kind. */
 	json_t *records;
 	struct workbook *book; /* NULL unless --xlsx is given. */
 	unsigned sheets;
@@ -92,9 +90,9 @@ static struct rc read_time(struct listing *s)
 
 /* ---- showing -------------------------------------------------------------------------------- */
 
-static void add_to_table(void *self, const struct definition *d)
+static void add_to_table(void *table, const struct definition *d)
 {
-	record_table_add(((struct listing *)self)->table, d);
+	record_table_add(table, d);
 }
 
 /* Converts a record to the input format, which omits zone transitions and calls a rule's kind
@@ -106,7 +104,7 @@ static void add_json(void *self, const struct definition *d)
 	json_t *record, *whole = json_object();
 
 	if (d->kind->defined_type == &plan_defined_type)
-		exported.record = plan_with_explicit_options(d->record, s->session->memory);
+		exported.record = plan_with_explicit_options(d->record, s->invocation->memory);
 	record = definition_json_new(&exported);
 	json_object_set_new(whole, "kind", json_string(d->kind->word));
 	if (d->kind->defined_type == &rule_defined_type && json_object_get(record, "kind")) {
@@ -150,14 +148,13 @@ static void show_table(struct listing *s, const struct kind *kind, bool csv)
 		.kind = kind,
 		.zones = catalog_zones(s->set.catalog),
 		.currency = s->set.document.tables.currency,
-		.memory = s->session->memory,
+		.memory = s->invocation->memory,
 		.whole = csv,
 		.for_people = !csv,
 	};
 
 	record_table_init(&table);
-	s->table = &table;
-	catalog_each_at(s->set.catalog, kind, s->at_ms, add_to_table, s);
+	catalog_each_at(s->set.catalog, kind, s->at_ms, add_to_table, &table);
 	if (csv && kind->defined_type == &plan_defined_type)
 		plan_export_complete(&table, s->set.catalog, s->at_ms);
 	if (table.without && csv && s->invocation->word_count)
@@ -179,14 +176,11 @@ static void show_json(struct listing *s)
 
 static struct rc save_book(struct listing *s, const char *path)
 {
-	struct workbook *book = s->book;
-
-	s->book = NULL;
 	if (!s->sheets) {
-		workbook_drop(book);
+		workbook_drop(s->book);
 		return rc_fail(RC_NOT_FOUND, NOTHING);
 	}
-	TRY(workbook_save(book, path));
+	TRY(workbook_save(s->book, path));
 	if (strcmp(path, "-") != 0) /* Nothing may follow a workbook on stdout. */
 		buf_printf(s->invocation->out, "%s: %u sheet%s\n", path, s->sheets,
 		           s->sheets == 1 ? "" : "s");
@@ -201,8 +195,7 @@ static struct rc show(struct listing *s)
 	TRY(parse_kinds(s));
 	if (csv + s->invocation->json + (path != NULL) > 1)
 		return rc_fail(RC_USAGE, "--csv, --json and --xlsx: use one");
-	s->session = s->invocation->session;
-	TRY(reference_set_open(&s->set, s->session, true));
+	TRY(reference_set_open(&s->set, s->invocation->session, true));
 	TRY(read_time(s));
 	if (path)
 		s->book = workbook_begin(letter_now_ms());

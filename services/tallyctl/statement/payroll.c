@@ -22,13 +22,13 @@ static void print_summary(struct invocation *invocation, const struct payroll *p
 
 static void print_json(struct buf *out, const struct payroll *payroll)
 {
-	buf_put_lit(out, "{\"statements\":[");
-	for (unsigned i = 0; i < payroll->count; i++) {
-		if (i)
-			buf_put_char(out, ',');
-		record_encode(&statement_issued_type, payroll->statements[i], out);
-	}
-	buf_put_lit(out, "]}\n");
+	struct json j = json_begin(out);
+
+	json_put_open(&j, "statements", '[');
+	for (unsigned i = 0; i < payroll->count; i++)
+		record_encode(&statement_issued_type, payroll->statements[i], json_value(&j));
+	json_close(&j, ']');
+	json_end(&j);
 }
 
 struct rc command_payroll(struct invocation *invocation)

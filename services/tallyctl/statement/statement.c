@@ -47,18 +47,6 @@ static struct str bonus_label(struct arena *arena, const struct bonus_posted *bo
 	return buf_str(&label);
 }
 
-static struct rc line_label(struct statement_command *c, const struct statement_issued_line *line,
-                            struct str *out)
-{
-	const struct totals_window *window;
-
-	TRY(window_find(&c->query, reference_fiscal_year(&c->snapshot->reference),
-	                c->pay.issued ? NULL : &c->preview, c->pay.statement.payee_id,
-	                line->component_id, line->earned_period, &window));
-	*out = statement_line_label(&c->format, line, window);
-	return OK;
-}
-
 /* Lists the statement's lines, with one row for each prize or adjustment. */
 static struct rc find_entries(struct statement_command *c, struct statement_row **out,
                               unsigned *count)
@@ -73,6 +61,7 @@ static struct rc find_entries(struct statement_command *c, struct statement_row 
 	*count = 0;
 	FOR_EACH (const struct statement_issued_line, line, *lines) {
 		unsigned found = statement_line_bonuses(&c->pay, line, bonuses);
+		const struct totals_window *window;
 
 		FOR_EACH_N (const struct bonus_posted, bonus, bonuses, found)
 			entries[(*count)++] = (struct statement_row){ bonus->amount_minor,
@@ -80,9 +69,10 @@ static struct rc find_entries(struct statement_command *c, struct statement_row 
 				                                      line->earned_period };
 		if (found > 0)
 			continue;
-		entries[*count] = (struct statement_row){ .amount_minor = line->amount_minor,
-			                                  .earned_period = line->earned_period };
-		TRY(line_label(c, line, &entries[(*count)++].label));
+		TRY(window_find(&c->query, reference_fiscal_year(&c->snapshot->reference),
+		                c->pay.issued ? NULL : &c->preview, c->pay.statement.payee_id,
+		                line->component_id, line->earned_period, &window));
+		entries[(*count)++] = statement_line_row(&c->format, line, window);
 	}
 	*out = entries;
 	return OK;

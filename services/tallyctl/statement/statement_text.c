@@ -7,9 +7,9 @@
 #include "services/lib/table/currency.h"
 #include "services/lib/table/visible.h"
 
-struct str statement_line_label(const struct window_format *format,
-                                const struct statement_issued_line *line,
-                                const struct totals_window *window)
+static struct str line_label(const struct window_format *format,
+                             const struct statement_issued_line *line,
+                             const struct totals_window *window)
 {
 	struct str period, label;
 
@@ -24,6 +24,19 @@ struct str statement_line_label(const struct window_format *format,
 	                    STR_ARG(label));
 }
 
+struct statement_row statement_line_row(const struct window_format *format,
+                                        const struct statement_issued_line *line,
+                                        const struct totals_window *window)
+{
+	return (struct statement_row){ line->amount_minor, line_label(format, line, window),
+		                       line->earned_period };
+}
+
+static struct statement_row total_row(int64_t amount_minor, const char *label)
+{
+	return (struct statement_row){ amount_minor, str_from_c(label), STR("") };
+}
+
 unsigned statement_totals(const struct reference *ref, const struct statement_issued *s,
                           struct statement_row out[STATEMENT_MAX_TOTALS])
 {
@@ -33,29 +46,21 @@ unsigned statement_totals(const struct reference *ref, const struct statement_is
 	                                          : NULL;
 	unsigned count = 0;
 
-	out[count++] = (struct statement_row){ s->payable_minor, STR("total"), STR("") };
+	out[count++] = total_row(s->payable_minor, "total");
 	if (s->brought_minor)
-		out[count++] = (struct statement_row){
-			s->brought_minor, STR("brought forward from the last statement"), STR("")
-		};
+		out[count++] =
+			total_row(s->brought_minor, "brought forward from the last statement");
 	if (s->has_draw_minor)
-		out[count++] = (struct statement_row){ s->draw_minor,
-			                               draw && draw->recoverable
-			                                       ? STR("draw, to be paid back")
-			                                       : STR("draw"),
-			                               STR("") };
+		out[count++] =
+			total_row(s->draw_minor,
+		                  draw && draw->recoverable ? "draw, to be paid back" : "draw");
 	if (s->advanced_minor)
-		out[count++] = (struct statement_row){ -s->advanced_minor, STR("paid in advance"),
-			                               STR("") };
-	out[count++] = (struct statement_row){ s->settled_minor, STR("paid out"), STR("") };
+		out[count++] = total_row(-s->advanced_minor, "paid in advance");
+	out[count++] = total_row(s->settled_minor, "paid out");
 	if (s->carried_minor)
-		out[count++] = (struct statement_row){ s->carried_minor,
-			                               STR("carried forward to the next statement"),
-			                               STR("") };
+		out[count++] = total_row(s->carried_minor, "carried forward to the next statement");
 	if (s->balance_minor)
-		out[count++] = (struct statement_row){ -s->balance_minor,
-			                               STR("advances left for the next statement"),
-			                               STR("") };
+		out[count++] = total_row(-s->balance_minor, "advances left for the next statement");
 	return count;
 }
 

@@ -14,8 +14,9 @@ struct statement_row {
 
 /* Labels a line, as in "rebate, 2026-Q1: 2 % of 1,050,000.00". The window may be NULL. If it has
  * changed since the line was posted, the label describes its current state. */
-struct str statement_line_label(const struct window_format *, const struct statement_issued_line *,
-                                const struct totals_window *);
+struct statement_row statement_line_row(const struct window_format *,
+                                        const struct statement_issued_line *,
+                                        const struct totals_window *);
 /* Lists the totals below the lines, omitting those that do not apply. */
 unsigned statement_totals(const struct reference *, const struct statement_issued *,
                           struct statement_row out[STATEMENT_MAX_TOTALS]);

@@ -89,10 +89,7 @@ static void print_statement(const struct window_format *format, const struct tri
 	struct statement_row *rows = arena_alloc(format->arena, lines->count * sizeof(*rows));
 
 	for (uint32_t i = 0; i < lines->count; i++)
-		rows[i] = (struct statement_row){ lines->items[i].amount_minor,
-			                          statement_line_label(format, &lines->items[i],
-			                                               s->windows[i]),
-			                          lines->items[i].earned_period };
+		rows[i] = statement_line_row(format, &lines->items[i], s->windows[i]);
 	statement_put_text(format, &s->issued, "", rows, lines->count, out);
 	buf_put_char(out, '\n');
 }
@@ -150,12 +147,8 @@ static void print_json(const struct invocation *invocation, const struct plan_tr
 	struct json j = json_begin(invocation->out);
 
 	json_put_open(&j, "statements", '[');
-	for (unsigned i = 0; succeeded && i < trial->statement_count; i++) {
-		if (i)
-			buf_put_char(invocation->out, ',');
-		record_encode(&statement_issued_type, &trial->statements[i].issued,
-		              invocation->out);
-	}
+	for (unsigned i = 0; succeeded && i < trial->statement_count; i++)
+		record_encode(&statement_issued_type, &trial->statements[i].issued, json_value(&j));
 	json_close(&j, ']');
 	json_put_open(&j, "compared", '[');
 	FOR_EACH_N (const struct expected_pay, pay, trial->compared, trial->compared_count) {

@@ -117,13 +117,9 @@ static void add_to_worker(struct top_worker *w, const struct top_shard *s, int64
 static int by_urgency(const void *a, const void *b)
 {
 	const struct top_shard *x = a, *y = b;
-	int64_t of_x = progress_row_lag(x->row), of_y = progress_row_lag(y->row);
-	bool trouble_x = x->health == TOP_TROUBLE, trouble_y = y->health == TOP_TROUBLE;
 
-	if (trouble_x != trouble_y)
-		return trouble_x ? -1 : 1;
-	if (of_x != of_y)
-		return of_x > of_y ? -1 : 1;
+	ORDER_DESCENDING(x->health == TOP_TROUBLE, y->health == TOP_TROUBLE);
+	ORDER_DESCENDING(progress_row_lag(x->row), progress_row_lag(y->row));
 	return x->row < y->row ? -1 : 1;
 }
 

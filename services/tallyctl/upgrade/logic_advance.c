@@ -31,15 +31,10 @@ static void print_text(const struct logic_advanced *a, struct buf *out)
 		           a->waited ? ", all use it" : "");
 }
 
-static void print_result(struct invocation *invocation, const struct logic_advanced *a)
+static void print_json(const struct logic_advanced *a, struct buf *out)
 {
-	struct json j = json_to(invocation->out);
+	struct json j = json_begin(out);
 
-	if (!invocation->json) {
-		print_text(a, invocation->out);
-		return;
-	}
-	json_open(&j, '{');
 	json_put_text(&j, "worker", a->fleet->worker->name);
 	json_put_i64(&j, "before", a->before);
 	json_put_i64(&j, "version", a->to);
@@ -74,7 +69,7 @@ struct rc command_logic_advance(struct invocation *invocation)
 	TRY(session_fleet(session, worker, &fleet));
 	request.wait_ms = wait ? timeout_ms : -1;
 	TRY(logic_advance(session, &fleet, to, request, &advanced));
-	print_result(invocation, &advanced);
+	(invocation->json ? print_json : print_text)(&advanced, invocation->out);
 	return OK;
 }
 
