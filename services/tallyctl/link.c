@@ -9,7 +9,6 @@
 
 #include "common/adapters/system_clock.h"
 #include "common/adapters/web/web_pass.h"
-#include "common/base/array.h"
 #include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "common/reference/reference.h"

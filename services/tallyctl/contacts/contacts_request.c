@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "common/adapters/workbook.h"
-#include "common/base/array.h"
 #include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "services/lib/admin/words.h"

@@ -7,7 +7,6 @@
  * RC_REFUSED, so that a monitoring system can use its exit status.
  */
 #include <inttypes.h>
-#include <string.h>
 
 #include "common/adapters/redis/kvrocks.h"
 #include "common/adapters/redis/redis_info.h"

@@ -9,7 +9,6 @@
 #include <sys/stat.h>
 
 #include "common/base/memory_advice.h"
-#include "common/base/timestamp.h"
 #include "services/lib/table/decimal.h"
 #include "services/lib/table/text_file.h"
 #include "services/lib/table/visible.h"

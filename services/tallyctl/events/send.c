@@ -4,7 +4,6 @@
  */
 #include <stdio.h>
 
-#include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "services/lib/admin/events/send.h"
 #include "services/lib/table/decimal.h"

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tallyctl items: lists the open items, or settles them. */
-#include "common/base/timestamp.h"
 #include "services/lib/admin/digest.h"
 #include "services/lib/admin/items/open_items.h"
 #include "services/lib/table/currency.h"

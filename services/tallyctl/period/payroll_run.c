@@ -2,7 +2,6 @@
 /* tallyctl payroll run: previews, makes or exports a pay run. */
 #include <stdio.h>
 
-#include "common/base/timestamp.h"
 #include "services/lib/admin/close/pay_run.h"
 #include "services/lib/table/currency.h"
 #include "services/lib/table/visible.h"

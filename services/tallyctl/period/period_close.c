@@ -4,7 +4,6 @@
 
 #include <stdio.h>
 
-#include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "services/lib/pay/payroll.h"
 #include "services/lib/table/currency.h"

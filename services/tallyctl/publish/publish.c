@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "services/lib/admin/progress.h"
 #include "services/lib/admin/publish/publish.h"

@@ -2,7 +2,6 @@
 /* tallyctl adjust: adds an amount to a payee's month, or deducts it. */
 #include "services/lib/admin/actions/adjust.h"
 
-#include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "services/lib/pay/payroll.h"
 #include "services/lib/table/currency.h"

@@ -2,7 +2,6 @@
 /*
  * tallyctl payroll: prints all statements of a closed month as CSV or JSON, or saves a workbook.
  */
-#include "common/base/timestamp.h"
 #include "services/lib/admin/close/payroll_export.h"
 #include "services/lib/pay/payroll_file.h"
 #include "services/lib/table/currency.h"

@@ -10,7 +10,6 @@
  */
 #include <inttypes.h>
 
-#include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "services/lib/admin/integrity/halt_reason.h"
 #include "services/lib/admin/progress.h"

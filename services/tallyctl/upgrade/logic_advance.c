@@ -4,7 +4,6 @@
  */
 #include <inttypes.h>
 
-#include "common/base/timestamp.h"
 #include "common/host/json.h"
 #include "services/lib/admin/upgrade/advance.h"
 #include "services/tallyctl/command.h"
