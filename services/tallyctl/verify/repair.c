@@ -49,6 +49,7 @@ static struct rc read_shards(struct session *session, struct worker_plan *plan)
 	struct meta_row *rows = arena_alloc(arena, count * sizeof(*rows));
 
 	plan->shards = arena_alloc(arena, count * sizeof(*plan->shards));
+	plan->evidence = arena_zalloc(arena, count * sizeof(*plan->evidence));
 	TRY(kafka_cluster_members(session->cluster, fleet->group, &plan->members));
 	TRY(redis_admin_metas(session->redis, str_from_c(fleet->worker->topic), fleet->partitions,
 	                      rows));
@@ -58,28 +59,18 @@ static struct rc read_shards(struct session *session, struct worker_plan *plan)
 	for (int32_t p = 0; p < fleet->partitions; p++) {
 		struct shard_plan *s = &plan->shards[p];
 
+		plan->evidence[p].cause = -1;
 		*s = (struct shard_plan){ .partition = p,
 			                  .before = cursors[p],
 			                  .redis = rows[p],
 			                  .log = spans[p],
-			                  .evidence.cause = -1,
+			                  .evidence = &plan->evidence[p],
 			                  .reason = "",
 			                  .cursor = cursors[p].offset };
 		s->readable =
 			s->before.exists && cursor_metadata_parse(s->before.metadata, &s->metadata);
 		TRY(log_identity_check(session, fleet, p, &s->redis, s->log, &s->identity));
 	}
-	return OK;
-}
-
-static struct rc read_outputs(struct session *session, struct worker_plan *plan)
-{
-	int32_t count = plan->fleet->partitions;
-	struct evidence *evidence = arena_alloc(session->memory, (size_t)count * sizeof(*evidence));
-
-	TRY(outputs_read(session, plan->fleet, evidence));
-	for (int32_t p = 0; p < count; p++)
-		plan->shards[p].evidence = evidence[p];
 	return OK;
 }
 
@@ -94,18 +85,14 @@ static struct rc refuse(struct shard_plan *s, const char *words)
 
 static int64_t least_cursor(const struct shard_plan *s)
 {
-	int64_t least = s->evidence.cause + 1;
-
-	if (s->redis.cursor > least)
-		least = s->redis.cursor;
-	return least > s->log.start ? least : s->log.start;
+	return MAX(MAX(s->evidence->cause + 1, s->redis.cursor), s->log.start);
 }
 
 static bool is_fine(const struct shard_plan *s)
 {
 	return s->readable && s->before.offset >= least_cursor(s) &&
 	       s->before.offset <= s->log.end &&
-	       (int64_t)s->metadata.output_number >= s->evidence.output_number;
+	       (int64_t)s->metadata.output_number >= s->evidence->output_number;
 }
 
 /* What a lost K's metadata said. */
@@ -122,8 +109,8 @@ static struct rc remember(struct repair *r, const struct fleet *fleet, struct sh
 	m->first_pin = beginning.first_pin;
 	m->first_logic = (uint32_t)(beginning.logic ? beginning.first_logic : fallback);
 	m->logic = (uint32_t)(beginning.logic ? beginning.logic : fallback);
-	memcpy(m->skipped, s->evidence.skipped, sizeof(m->skipped));
-	m->skipped_count = s->evidence.skipped_count;
+	memcpy(m->skipped, s->evidence->skipped, sizeof(m->skipped));
+	m->skipped_count = s->evidence->skipped_count;
 	s->logic_assumed = s->redis.logic <= 0 && m->logic == m->first_logic;
 	if (beginning.last_pin >= 0 && !s->identity.confirmed &&
 	    !reference_store_is_end(r->verify.reference, beginning.last_pin))
@@ -145,14 +132,10 @@ static bool adds_up(const struct worker *worker)
  * never passes that. */
 static void judge_sums(const struct fleet *fleet, struct shard_plan *s)
 {
-	int64_t told = s->evidence.summed + 1;
+	int64_t told = MAX(MAX(s->evidence->summed + 1, s->redis.cursor), s->metadata.origin);
 
-	if (s->before.exists && s->readable && s->before.offset - s->metadata.untold > told)
-		told = s->before.offset - s->metadata.untold;
-	if (s->redis.cursor > told)
-		told = s->redis.cursor;
-	if (told < s->metadata.origin)
-		told = s->metadata.origin;
+	if (s->readable)
+		told = MAX(told, s->before.offset - s->metadata.untold);
 	s->metadata.untold = adds_up(fleet->worker) && told < s->cursor ? s->cursor - told : 0;
 }
 
@@ -181,7 +164,7 @@ static const char *beyond_words(const struct repair *r, const struct shard_plan 
 	                    "it has outputs of offset %" PRId64 ", but the input ends at %" PRId64
 	                    ". Kafka has lost records, or its topics were copied without their "
 	                    "offsets: restore a consistent copy (see tallyctl restore)",
-	                    s->evidence.cause, s->log.end)
+	                    s->evidence->cause, s->log.end)
 	        .ptr;
 }
 
@@ -220,8 +203,8 @@ static struct rc plan_shard(struct repair *r, const struct fleet *fleet, struct 
 	if (s->finding == FINDING_REFUSED)
 		return OK;
 	judge_sums(fleet, s);
-	if ((int64_t)s->metadata.output_number < s->evidence.output_number)
-		s->metadata.output_number = (uint64_t)s->evidence.output_number;
+	if ((int64_t)s->metadata.output_number < s->evidence->output_number)
+		s->metadata.output_number = (uint64_t)s->evidence->output_number;
 	s->finding = FINDING_SET;
 	s->reason = !s->before.exists ? "committed offset missing"
 	            : !s->readable    ? "committed offset without the worker's metadata"
@@ -236,7 +219,7 @@ static bool is_new(const struct repair *r)
 	for (const struct worker_plan *plan = r->plans; plan < r->plans + r->plan_count; plan++)
 		for (int32_t p = 0; p < plan->fleet->partitions; p++)
 			if (plan->shards[p].before.exists || plan->shards[p].redis.exists ||
-			    plan->shards[p].evidence.cause >= 0)
+			    plan->shards[p].evidence->cause >= 0)
 				return false;
 	return true;
 }
@@ -275,7 +258,7 @@ static struct rc plan_all(struct repair *r)
 	}
 	for (unsigned i = 0; i < r->plan_count; i++)
 		if (is_new(r) || (is_selected(r, &r->plans[i]) && !r->plans[i].members))
-			TRY(read_outputs(session, &r->plans[i]));
+			TRY(outputs_read(session, &fleets[i], r->plans[i].evidence));
 	TRY(reference_read(session, r->verify.reference));
 	for (unsigned i = 0; i < r->plan_count; i++)
 		TRY(plan_worker(r, &r->plans[i], is_new(r)));
@@ -439,7 +422,9 @@ const struct flag repair_flags[] = {
 
 struct rc command_repair(struct invocation *invocation)
 {
-	struct repair r = { .invocation = invocation, .j = json_to(invocation->out) };
+	struct repair r = { .invocation = invocation,
+		            .j = json_to(invocation->out),
+		            .running.arena = invocation->memory };
 	struct rc rc;
 
 	r.verify = (struct verify){ .invocation = invocation,
@@ -447,11 +432,9 @@ struct rc command_repair(struct invocation *invocation)
 		                    .reference = reference_store_new(),
 		                    .list_most = 1,
 		                    .differences = &r.first_difference };
-	buf_init(&r.running, NULL);
 	rc = repair(&r);
 	if (!rc_ok(rc) && r.refused == 0 && r.running.len == 0)
 		buf_clear(invocation->out); /* half an answer is none */
-	buf_release(&r.running);
 	reference_store_free(r.verify.reference);
 	return rc;
 }

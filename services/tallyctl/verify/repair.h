@@ -20,7 +20,7 @@ struct shard_plan {
 	struct meta_row redis;
 	struct log_span log;
 	struct log_identity identity;
-	struct evidence evidence;
+	const struct evidence *evidence; /* It points into the worker's plan. */
 	enum finding finding;
 	const char *reason;
 	int64_t cursor;                  /* The committed offset after the repair. */
@@ -32,6 +32,7 @@ struct worker_plan {
 	const struct fleet *fleet;
 	unsigned members; /* Running processes. A worker that has any is left alone. */
 	struct shard_plan *shards;
+	struct evidence *evidence; /* One element per shard. */
 };
 
 /* Returns the offsets of all shards as they would be after the repair. */

@@ -32,7 +32,7 @@ struct committed *repair_proposal(const struct worker_plan *plan, struct arena *
 /* Returns true if R is the only reason to skip some record. */
 static bool relies_on_redis(const struct shard_plan *s)
 {
-	return s->identity.last_offset > s->evidence.cause;
+	return s->identity.last_offset > s->evidence->cause;
 }
 
 static bool checkpoint_is_proof(const struct shard_plan *s)
@@ -43,9 +43,9 @@ static bool checkpoint_is_proof(const struct shard_plan *s)
 /* Returns the reason to refuse the shard, or NULL. */
 static const char *check_output_numbers(const struct shard_plan *s, bool replayable)
 {
-	if (!s->evidence.trimmed && s->evidence.output_count < s->evidence.output_number)
+	if (!s->evidence->trimmed && s->evidence->output_count < s->evidence->output_number)
 		return "there are gaps in its outputs. " RESTORE_REMEDY;
-	if (s->identity.confirmed && s->redis.output_number > s->evidence.output_number)
+	if (s->identity.confirmed && s->redis.output_number > s->evidence->output_number)
 		return "Kafka is older than Redis and lacks the latest "
 		       "outputs: " LOG_DIVERGED_REMEDY;
 	if (!replayable && relies_on_redis(s) && !s->identity.confirmed)
@@ -94,13 +94,10 @@ static struct rc prove_by_replay(struct verify *v, struct worker_plan *plan)
 {
 	struct arena *arena = v->session->memory;
 	int32_t count = plan->fleet->partitions;
-	struct evidence *evidence = arena_alloc(arena, (size_t)count * sizeof(*evidence));
 	const char *reason = NULL;
 
-	for (int32_t p = 0; p < count; p++)
-		evidence[p] = plan->shards[p].evidence;
 	do {
-		TRY(verify_proposal(v, plan->fleet, repair_proposal(plan, arena), evidence));
+		TRY(verify_proposal(v, plan->fleet, repair_proposal(plan, arena), plan->evidence));
 		if (v->count == 0)
 			return OK;
 		if (!reason)

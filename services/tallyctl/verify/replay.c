@@ -11,8 +11,8 @@
 #include <stdio.h>
 
 #include "common/base/timestamp.h"
-#include "common/host/json.h"
 #include "services/lib/query/keys.h"
+#include "services/lib/table/json_text.h"
 #include "services/tallyctl/verify/verify.h"
 
 #define WRITES_AT_ONCE 256
@@ -193,7 +193,6 @@ static void take_entity(void *self, int32_t partition, const struct cell *cell)
 	struct replaying *r = self;
 	SCOPED_ARENA(memory, 4096);
 	struct pair pair = { 0 };
-	struct buf text;
 	struct str key;
 
 	(void)partition;
@@ -201,9 +200,7 @@ static void take_entity(void *self, int32_t partition, const struct cell *cell)
 	if (cell->entity->form == ENTITY_FIGURES) {
 		put_figures(r, key, cell);
 	} else {
-		buf_init(&text, &memory);
-		record_encode(cell->entity->type, cell->record, &text);
-		pair.value = buf_str(&text);
+		pair.value = record_to_json(cell->entity->type, cell->record, &memory);
 		put(r, &(struct write){
 			       .kind = WRITE_VALUE, .key = key, .pairs = &pair, .pair_count = 1 });
 	}

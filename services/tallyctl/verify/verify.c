@@ -103,13 +103,6 @@ static void fold_buffer(struct audit *a)
 	arena_clear(&b->memory);
 }
 
-static const char *audit_doing(struct audit *a)
-{
-	snprintf(a->doing, sizeof(a->doing), "replaying %s/%" PRId32, a->fleet->topic,
-	         a->partition);
-	return a->doing;
-}
-
 static void take_record(void *self, const struct message *m)
 {
 	struct audit *a = self;
@@ -120,7 +113,10 @@ static void take_record(void *self, const struct message *m)
 		audit_take_record(a, m);
 	*kept = message_copy(m, &b->memory);
 	if (b->count == AUDIT_MESSAGES) {
-		verify_progress(a, audit_doing(a), (uint64_t)m->offset, (uint64_t)a->until);
+		struct str doing = arena_printf(&b->memory, "replaying %s/%" PRId32,
+		                                a->fleet->topic, a->partition);
+
+		verify_progress(a, doing.ptr, (uint64_t)m->offset, (uint64_t)a->until);
 		fold_buffer(a);
 	}
 }
@@ -252,16 +248,17 @@ static struct rc fold_to_redis(struct session *session, const struct fleet *f, v
 
 static struct rc audit_log(struct audit *a)
 {
+	bool with_redis = !a->verify->proposed && !a->by_name;
 	struct replay_sink sink = { .to = a,
 		                    .input = a->fed ? audit_take_input : NULL,
 		                    .output = audit_take_output,
 		                    .entry = audit_take_entry,
-		                    .write = a->verify->proposed ? NULL : audit_take_write,
+		                    .write = with_redis ? audit_take_write : NULL,
 		                    .reference = audit_read_reference,
 		                    .recall = audit_recall };
 
 	TRY(audit_begin(a, &sink));
-	if (!a->verify->proposed) {
+	if (with_redis) {
 		TRY(progress_await(a->verify->session, a->fleet, progress_now_ms() + BEGIN_MS,
 		                   fold_to_redis, a));
 		TRY(audit_compare_redis(a));
@@ -274,17 +271,9 @@ static struct rc audit_log(struct audit *a)
 /* The log once more, to tell which messages and entries are not as they should be. */
 static struct rc audit_by_name(struct audit *a)
 {
-	struct replay_sink sink = { .to = a,
-		                    .output = audit_take_output,
-		                    .entry = audit_take_entry,
-		                    .reference = audit_read_reference,
-		                    .recall = audit_recall };
-
 	a->by_name = true;
 	TRY(audit_read_cursors(a));
-	TRY(audit_begin(a, &sink));
-	for (int32_t p = 0; p < a->fleet->partitions; p++)
-		TRY(audit_fold(a, p, a->cursors[p].offset));
+	TRY(audit_log(a));
 	TRY(audit_read_outputs(a));
 	audit_compare_taken(a);
 	return OK;
@@ -304,7 +293,6 @@ void audit_init(struct audit *a, struct verify *v, const struct fleet *fleet,
 	a->cursors = arena_zalloc(&a->kept, count * sizeof(*a->cursors));
 	a->at = arena_zalloc(&a->kept, count * sizeof(*a->at));
 	a->restored_end = arena_zalloc(&a->kept, count * sizeof(*a->restored_end));
-	a->sums = arena_zalloc(&a->kept, sizeof(*a->sums));
 	a->block_offset = -1;
 }
 
@@ -325,7 +313,7 @@ void audit_release(struct audit *a)
 	table_release(&a->posted);
 	table_release(&a->series);
 	table_release(&a->streams);
-	table_release(a->sums);
+	table_release(&a->sums);
 	arena_release(&a->scratch);
 	arena_release(&a->kept);
 }

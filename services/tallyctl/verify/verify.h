@@ -83,7 +83,6 @@ struct audit {
 	int32_t partition; /* being read */
 	int64_t until;     /* ... and folded up to there */
 	enum stretch stretch;
-	char doing[300];  /* for progress */
 	struct rc failed; /* of a fold inside a read */
 	int64_t fold_ns;  /* CPU time of decoding and folding */
 	int64_t wall_ms;
@@ -97,14 +96,14 @@ struct audit {
 	uint64_t serial;       /* Counts the replayed messages. */
 	int64_t *restored_end; /* By shard: the input below this offset came from a backup. */
 	struct posted *first_posted;
-	struct table *sums; /* one an output */
+	struct table sums;
 	struct summed *first_summed;
 	bool fed; /* its topic has outputs of others, which are compared as they are read */
 	struct audit *maker; /* of the block being folded, and as what; NULL: nobody's */
 	const struct output *made_as;
 	int32_t block_partition;
 	int64_t block_offset;
-	struct names trimmed; /* Output topics whose oldest records were deleted. */
+	struct str_list trimmed; /* Output topics whose oldest records were deleted. */
 };
 
 /* Replays one worker up to the proposed committed offsets. Afterwards `count` and `differences`
@@ -135,6 +134,8 @@ struct str audit_shard(struct audit *, int32_t partition);
 /* Redis: takes what is no entity, compares all. */
 void audit_take_write(void *audit, int32_t partition, const struct write *);
 struct rc audit_compare_redis(struct audit *);
+/* Returns a field of a hash, or an absent string. */
+struct str redis_value_field(const struct redis_value *, struct str name);
 /* The number of the worker that writes a key of this name, or -1. */
 int verify_owner_of_key(struct str name);
 

@@ -10,8 +10,8 @@
 
 /* The expected content of a key that is not an entity. A string has a single entry. */
 struct derived {
+	struct str name; /* It comes first for table_same_text(). */
 	struct derived *next;
-	struct str name;
 	enum redis_form form;
 	struct entry *entries;
 	unsigned count; /* Excludes removed entries. */

@@ -26,9 +26,14 @@
 #include "services/lib/table/kind.h"
 #include "services/tallyctl/verify/verify.h"
 
+/* The key of a series or of a message. Both structs begin with it. */
+struct posted_name {
+	struct str topic, id;
+};
+
 /* The messages of one key of a compacted topic. */
 struct series {
-	struct str topic, key;
+	struct posted_name name;
 	const struct posted *last; /* that the log makes up to K */
 	bool goes_on;              /* the topic has later ones */
 };
@@ -42,11 +47,11 @@ struct stream {
 
 /* A message, a dead letter or an entry, by what it is about. */
 struct posted {
+	struct posted_name name;
 	struct posted *next;
 	const struct series *series; /* in a compacted topic */
 	struct stream *stream;       /* NULL if a worker reads the topic. */
 	uint64_t serial;
-	struct str topic, id;
 	uint64_t made_digest, found_digest; /* added up over the copies */
 	unsigned made, found;
 	int32_t partition; /* the shard it comes from; -1: nobody */
@@ -65,16 +70,11 @@ struct summed {
 
 /* ---- what is said of one message ------------------------------------------------ */
 
-struct posted_name {
-	struct str topic, id;
-};
-
 static bool posted_same(const void *item, const void *key)
 {
-	const struct posted *p = item;
-	const struct posted_name *name = key;
+	const struct posted_name *a = item, *b = key;
 
-	return str_eq(p->id, name->id) && str_eq(p->topic, name->topic);
+	return str_eq(a->id, b->id) && str_eq(a->topic, b->topic);
 }
 
 static struct posted *posted_at(struct audit *a, struct str topic, struct str id)
@@ -86,8 +86,8 @@ static struct posted *posted_at(struct audit *a, struct str topic, struct str id
 	if (p)
 		return p;
 	p = arena_zalloc(&a->kept, sizeof(*p));
-	p->topic = arena_str(&a->kept, topic);
-	p->id = arena_str(&a->kept, id);
+	p->name.topic = arena_str(&a->kept, topic);
+	p->name.id = arena_str(&a->kept, id);
 	p->partition = -1;
 	p->next = a->first_posted;
 	a->first_posted = p;
@@ -95,25 +95,17 @@ static struct posted *posted_at(struct audit *a, struct str topic, struct str id
 	return p;
 }
 
-static bool series_same(const void *item, const void *key)
-{
-	const struct series *series = item;
-	const struct posted_name *name = key;
-
-	return str_eq(series->key, name->id) && str_eq(series->topic, name->topic);
-}
-
 static struct series *series_at(struct audit *a, struct str topic, struct str key)
 {
 	uint64_t hash = hash64_with(hash64(topic), key);
 	struct series *series =
-		table_find(&a->series, hash, series_same, &(struct posted_name){ topic, key });
+		table_find(&a->series, hash, posted_same, &(struct posted_name){ topic, key });
 
 	if (series)
 		return series;
 	series = arena_zalloc(&a->kept, sizeof(*series));
-	series->topic = arena_str(&a->kept, topic);
-	series->key = arena_str(&a->kept, key);
+	series->name.topic = arena_str(&a->kept, topic);
+	series->name.id = arena_str(&a->kept, key);
 	table_add(&a->series, hash, series);
 	return series;
 }
@@ -136,6 +128,11 @@ static struct stream *stream_at(struct audit *a, struct str topic, int32_t parti
 static bool goes_by_name(const struct output *output)
 {
 	return !output || output->compacted || output->form == OUTPUT_SUMMED;
+}
+
+static bool is_sought(const struct audit *a, const struct output *output)
+{
+	return !a->by_name || !goes_by_name(output);
 }
 
 struct source {
@@ -210,7 +207,7 @@ static void add_row(struct audit *a, const struct output *output, const void *ro
 {
 	uint64_t hash = output->row_hash(row);
 	struct summed *s =
-		table_find(a->sums, hash, summed_same, &(struct summed_name){ output, row });
+		table_find(&a->sums, hash, summed_same, &(struct summed_name){ output, row });
 	void **side;
 
 	if (!s) {
@@ -218,18 +215,15 @@ static void add_row(struct audit *a, const struct output *output, const void *ro
 		s->output = output;
 		s->next = a->first_summed;
 		a->first_summed = s;
+		table_add(&a->sums, hash, s);
 	}
 	side = made ? &s->made : &s->found;
 	if (*side) {
 		*(made ? &s->made_beyond : &s->found_beyond) |=
 			!output->row_add(*side, row, &a->kept);
 	} else {
-		bool fresh = !s->made && !s->found;
-
 		*side = arena_zalloc(&a->kept, output->data->size);
 		record_copy(output->data, row, *side, &a->kept);
-		if (fresh)
-			table_add(a->sums, hash, s);
 	}
 }
 
@@ -247,14 +241,6 @@ static struct str entry_name(const struct record_type *type, const void *entry, 
 	if (!payee.ptr)
 		return arena_printf(arena, "of %.*s", STR_ARG(cause));
 	return arena_printf(arena, "of %.*s for %.*s", STR_ARG(cause), STR_ARG(payee));
-}
-
-static struct posted *entry_at(struct audit *a, const struct output *output, const void *entry,
-                               uint64_t *digest)
-{
-	*digest = record_digest(output->data, entry, 0);
-	return posted_at(a, str_from_c(output->topic),
-	                 entry_name(output->data, entry, *digest, &a->scratch));
 }
 
 static void made_one(struct posted *p, uint64_t digest, int64_t partition, int64_t offset)
@@ -276,21 +262,29 @@ static void found_one(struct posted *p, uint64_t digest, int32_t partition, int6
 		p->stream->first_found = p->serial;
 }
 
-static void find_entry(struct audit *a, const struct output *output, const void *entry,
-                       int32_t partition, int64_t offset)
+/* Counts an entry that the replay made, or else one that was found in a topic. */
+static void add_entry(struct audit *a, const struct output *output, const void *entry, bool made,
+                      int32_t partition, int64_t offset)
 {
 	struct posted *p;
 	uint64_t digest;
 
 	a->rows++;
 	if (output->form == OUTPUT_SUMMED) {
-		add_row(a, output, entry, false);
-	} else if (!a->by_name) {
-		a->found += record_digest(output->data, entry, 0);
-	} else {
-		p = entry_at(a, output, entry, &digest);
-		found_one(p, digest, partition, offset);
+		add_row(a, output, entry, made);
+		return;
 	}
+	digest = record_digest(output->data, entry, 0);
+	if (!a->by_name) {
+		*(made ? &a->made : &a->found) += digest;
+		return;
+	}
+	p = posted_at(a, str_from_c(output->topic),
+	              entry_name(output->data, entry, digest, &a->scratch));
+	if (made)
+		made_one(p, digest, partition, offset);
+	else
+		found_one(p, digest, partition, offset);
 }
 
 static void find_block(struct audit *a, const struct output *output, const struct message *m,
@@ -307,7 +301,7 @@ static void find_block(struct audit *a, const struct output *output, const struc
 	if (block_decode(m, memory, &block, &fault))
 		while ((value = block_next(&block)) != NULL)
 			if (record_decode(output->data, value, STR(""), entry, memory, &fault))
-				find_entry(a, output, entry, partition, m->offset);
+				add_entry(a, output, entry, false, partition, m->offset);
 }
 
 /* ---- what the fold makes ------------------------------------------------------------ */
@@ -325,7 +319,7 @@ void audit_take_output(void *audit, int32_t partition, const struct output *outp
 	struct source source = source_of(a, &m);
 	struct posted *p;
 
-	if (a->stretch == STRETCH_BEYOND || (a->by_name && goes_by_name(output)))
+	if (a->stretch == STRETCH_BEYOND || !is_sought(a, output))
 		return;
 	if (!a->by_name && !goes_by_name(output)) {
 		a->made += digest_of(&m);
@@ -333,12 +327,12 @@ void audit_take_output(void *audit, int32_t partition, const struct output *outp
 	}
 	p = posted_at(a, plain_topic(a, out->topic), id_of(a, &m, !output));
 	made_one(p, digest_of(&m), source.partition, source.offset);
-	if (!topic_reader(p->topic)) {
-		p->stream = stream_at(a, p->topic, out->partition, partition);
+	if (!topic_reader(p->name.topic)) {
+		p->stream = stream_at(a, p->name.topic, out->partition, partition);
 		p->serial = a->serial++;
 	}
 	if (output && output->compacted) {
-		struct series *series = series_at(a, p->topic, m.key);
+		struct series *series = series_at(a, p->name.topic, m.key);
 
 		series->last = p;
 		p->series = series;
@@ -349,24 +343,13 @@ void audit_take_entry(void *audit, int32_t partition, const struct output *outpu
                       const void *record, int64_t offset)
 {
 	struct audit *a = audit;
-	struct posted *p;
-	uint64_t digest;
 
-	if (a->stretch == STRETCH_BEYOND || (a->by_name && goes_by_name(output)) ||
+	if (a->stretch == STRETCH_BEYOND || !is_sought(a, output) ||
 	    (a->stretch == STRETCH_UNTOLD && output->form == OUTPUT_SUMMED))
 		return;
-	a->rows++;
-	if (output->form == OUTPUT_SUMMED) {
-		add_row(a, output, record, true);
-		return;
-	}
-	if (!a->by_name) {
-		a->made += record_digest(output->data, record, 0);
-		return;
-	}
-	arena_clear(&a->scratch);
-	p = entry_at(a, output, record, &digest);
-	made_one(p, digest, partition, offset);
+	if (a->by_name)
+		arena_clear(&a->scratch);
+	add_entry(a, output, record, true, partition, offset);
 }
 
 /* ---- whose is it? ------------------------------------------------------------------------ */
@@ -491,7 +474,7 @@ void audit_take_input(void *audit, const struct message *m, const void *record)
 	if (m->offset != a->block_offset || a->partition != a->block_partition)
 		find_maker(a, m);
 	if (a->maker)
-		find_entry(a->maker, a->made_as, record, a->partition, m->offset);
+		add_entry(a->maker, a->made_as, record, false, a->partition, m->offset);
 }
 
 void audit_take_found(void *reading, const struct message *m)
@@ -501,7 +484,7 @@ void audit_take_found(void *reading, const struct message *m)
 	const struct output *output =
 		r->dead_letters ? NULL : output_of_message(a->fleet->worker, r->topic, m);
 
-	if ((!output && !r->dead_letters) || (a->by_name && goes_by_name(output)))
+	if ((!output && !r->dead_letters) || !is_sought(a, output))
 		return;
 	if (!is_ours(a, output, m)) {
 		if (output && output->compacted && source_of(a, m).known)
@@ -540,21 +523,12 @@ static struct rc read_partition(struct reading *r, const char *name, struct log_
 	return session_read_through(session, name, r->partition, span, audit_take_found, r);
 }
 
-static bool is_trimmed(const struct audit *a, struct str topic)
-{
-	for (size_t i = 0; i < a->trimmed.count; i++)
-		if (str_eq(a->trimmed.items[i], topic))
-			return true;
-	return false;
-}
-
 static void note_trimmed(struct audit *a, struct str topic, int32_t partition)
 {
 	for (int32_t shard = 0; shard < a->fleet->partitions; shard++)
 		stream_at(a, topic, partition, shard)->trimmed = true;
-	if (is_trimmed(a, topic))
-		return;
-	LIST_APPEND(&a->kept, a->trimmed, topic);
+	if (!str_list_has(&a->trimmed, topic))
+		LIST_APPEND(&a->kept, a->trimmed, topic);
 }
 
 static struct rc read_topic(struct reading *r)
@@ -577,11 +551,6 @@ static struct rc read_topic(struct reading *r)
 		                (uint64_t)state.partitions);
 	}
 	return OK;
-}
-
-static bool is_sought(const struct audit *a, const struct output *output)
-{
-	return !a->by_name || !goes_by_name(output);
 }
 
 /* Was the topic read for an earlier output? */
@@ -630,9 +599,9 @@ static struct str found_place(struct audit *a, const struct posted *p)
 	const char *prefix = a->verify->session->config->topic_prefix;
 
 	if (!p->found)
-		return arena_printf(&a->memory, "%s%.*s", prefix, STR_ARG(p->topic));
-	return arena_printf(&a->memory, "%s%.*s/%" PRId32 "/%" PRId64, prefix, STR_ARG(p->topic),
-	                    p->found_partition, p->last_offset);
+		return arena_printf(&a->memory, "%s%.*s", prefix, STR_ARG(p->name.topic));
+	return arena_printf(&a->memory, "%s%.*s/%" PRId32 "/%" PRId64, prefix,
+	                    STR_ARG(p->name.topic), p->found_partition, p->last_offset);
 }
 
 /* It may be gone since a later one of its key is there, or was made at least. */
@@ -644,7 +613,7 @@ static bool was_compacted(const struct posted *p)
 /* For a repair, an output that retention deleted was published if a later one still exists. */
 static bool has_expired(const struct audit *a, const struct posted *p)
 {
-	return a->verify->proposed && !p->found && is_trimmed(a, p->topic) &&
+	return a->verify->proposed && !p->found && str_list_has(&a->trimmed, p->name.topic) &&
 	       p->cause <= a->verify->evidence[p->partition].cause;
 }
 
@@ -658,7 +627,7 @@ static bool precedes_retained(const struct audit *a, const struct posted *p)
 
 static void compare_posted(struct audit *a, const struct posted *p)
 {
-	struct difference d = { .field = p->id };
+	struct difference d = { .field = p->name.id };
 
 	if ((p->made == p->found && p->made_digest == p->found_digest) || was_compacted(p) ||
 	    has_expired(a, p))
@@ -703,26 +672,19 @@ static struct str row_text(struct audit *a, const struct summed *s, const void *
 static void compare_summed(struct audit *a, const struct summed *s)
 {
 	const struct record_type *type = s->output->data;
-	struct str found, made;
+	const char *prefix = a->verify->session->config->topic_prefix;
+	struct difference d = { .kind = !s->found ? MISSING : !s->made ? EXTRA : DIFFERS };
 
-	if (a->verify->proposed && is_trimmed(a, str_from_c(s->output->topic)))
+	if (a->verify->proposed && str_list_has(&a->trimmed, str_from_c(s->output->topic)))
 		return;
 	if (!s->made_beyond && !s->found_beyond && s->made && s->found &&
 	    record_digest(type, s->made, 0) == record_digest(type, s->found, 0))
 		return;
-	found = row_text(a, s, s->found, s->found_beyond);
-	made = row_text(a, s, s->made, s->made_beyond);
-	verify_differs(a, &(struct difference){
-				  .kind = !s->found  ? MISSING
-	                                  : !s->made ? EXTRA
-	                                             : DIFFERS,
-				  .where = arena_printf(&a->memory, "%s%s (a sum)",
-	                                                a->verify->session->config->topic_prefix,
-	                                                s->output->topic),
-				  .found = found,
-				  .made = made,
-				  .cause = arena_printf(&a->memory, "%s", a->fleet->topic),
-			  });
+	d.where = arena_printf(&a->memory, "%s%s (a sum)", prefix, s->output->topic);
+	d.found = row_text(a, s, s->found, s->found_beyond);
+	d.made = row_text(a, s, s->made, s->made_beyond);
+	d.cause = str_from_c(a->fleet->topic);
+	verify_differs(a, &d);
 }
 
 void audit_compare_taken(struct audit *a)

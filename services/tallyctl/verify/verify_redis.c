@@ -14,6 +14,7 @@
 #include "common/base/timestamp.h"
 #include "services/lib/admin/letter.h"
 #include "services/lib/query/keys.h"
+#include "services/lib/table/json_text.h"
 #include "services/lib/table/kind.h"
 #include "services/tallyctl/verify/verify_keys.h"
 
@@ -69,14 +70,9 @@ int verify_owner_of_key(struct str name)
 
 /* ---- values that are no entity's -------------------------------------------- */
 
-static bool derived_same(const void *item, const void *key)
-{
-	return str_eq(((const struct derived *)item)->name, *(const struct str *)key);
-}
-
 struct derived *derived_find(const struct audit *a, struct str name)
 {
-	return table_find(&a->derived, hash64(name), derived_same, &name);
+	return table_find(&a->derived, hash64(name), table_same_text, &name);
 }
 
 struct entry_name {
@@ -213,7 +209,7 @@ void subject_compare(struct audit *a, const struct subject *s, int32_t partition
 	        made.ptr ? excerpt(&a->memory, made, at) : made);
 }
 
-static struct str pair_value(const struct redis_value *value, struct str name)
+struct str redis_value_field(const struct redis_value *value, struct str name)
 {
 	for (unsigned i = 0; i + 1 < value->count; i += 2)
 		if (str_eq(value->items[i], name))
@@ -233,7 +229,7 @@ static void compare_figures(struct audit *a, const struct subject *s, const stru
 		                                                  type->fields[f].offset);
 		struct str made =
 			number ? str_of(text, i64_to_text(number, text)) : str_of(NULL, 0);
-		struct str found = pair_value(value, type->fields[f].name);
+		struct str found = redis_value_field(value, type->fields[f].name);
 
 		met += found.ptr != NULL;
 		if (made.ptr != found.ptr && (!made.ptr || !found.ptr || !str_eq(made, found)))
@@ -252,19 +248,16 @@ static void compare_entity(struct audit *a, const struct subject *s,
 {
 	const struct cell *cell = s->cell ? s->cell : replay_entity(a->replay, s->entity, s->id);
 	bool held = cell && cell_is_held(cell);
-	struct buf made;
 
 	if (s->entity->form == ENTITY_FIGURES) {
 		compare_figures(a, s, held ? cell : NULL, value);
 		return;
 	}
 	arena_clear(&a->scratch);
-	buf_init(&made, &a->scratch);
-	if (held)
-		record_encode(s->entity->type, cell->record, &made);
 	subject_compare(a, s, s->partition, str_of(NULL, 0),
 	                value->count ? value->items[0] : str_of(NULL, 0),
-	                held ? buf_str(&made) : str_of(NULL, 0));
+	                held ? record_to_json(s->entity->type, cell->record, &a->scratch)
+	                     : str_of(NULL, 0));
 }
 
 static void compare_derived(struct audit *a, const struct subject *s,
@@ -336,25 +329,18 @@ struct subjects {
 	struct arena names;
 };
 
-static struct subject *add_subject(struct subjects *all)
-{
-	struct arena *arena = &all->audit->memory;
-
-	ARENA_ROOM(arena, all->items, all->count, all->room);
-	return &all->items[all->count++];
-}
-
 static void add_entity(void *self, int32_t partition, const struct cell *cell)
 {
 	struct subjects *all = self;
 	struct str prefix = cell->entity->prefix;
 	struct str name = arena_join(&all->names, (struct str[]){ prefix, cell->id }, 2);
 
-	*add_subject(all) = (struct subject){ .ask = { name, form_of(cell->entity) },
-		                              .entity = cell->entity,
-		                              .id = str_from(name, prefix.len),
-		                              .partition = partition,
-		                              .cell = cell };
+	LIST_APPEND(&all->audit->memory, *all,
+	            (struct subject){ .ask = { name, form_of(cell->entity) },
+	                              .entity = cell->entity,
+	                              .id = str_from(name, prefix.len),
+	                              .partition = partition,
+	                              .cell = cell });
 }
 
 /* A key in Redis that the log did not make, up to now. */
@@ -369,7 +355,7 @@ static void add_found(struct subjects *all, struct str name)
 		return;
 	if (s.entity)
 		s.partition = replay_partition(a->replay, s.entity, s.id);
-	*add_subject(all) = s;
+	LIST_APPEND(&a->memory, *all, s);
 }
 
 static int by_name(const void *a, const void *b)
@@ -413,9 +399,10 @@ static void gather(struct subjects *all)
 		replay_entities(a->replay, p, add_entity, all);
 	for (const struct derived *d = a->first_derived; d; d = d->next)
 		if (!d->expires)
-			*add_subject(all) = (struct subject){ .ask = { d->name, d->form },
-				                              .partition = d->partition,
-				                              .key = d };
+			LIST_APPEND(&all->audit->memory, *all,
+			            (struct subject){ .ask = { d->name, d->form },
+			                              .partition = d->partition,
+			                              .key = d });
 	if (names_agree(all))
 		return;
 	made = all->count;
