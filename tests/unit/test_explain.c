@@ -254,6 +254,30 @@ static void a_name_is_told_where_the_key_has_none(void **state)
 	assert_null(strstr(text.ptr, "name"));
 }
 
+static void list_items_are_matched_by_id(void **state)
+{
+	struct history_record record = { .last_change = &record.changes };
+	struct history h = { .key = STR("prospect:k"),
+		             .here.zone = &shanghai,
+		             .fleet.topic = "leads",
+		             .records = &record,
+		             .subject = STR("b") };
+	struct buf text = { .arena = &arena };
+
+	(void)state;
+	h.document = STR("{\"leads\":[{\"id\":\"b\",\"n\":2},{\"id\":\"c\"}]}");
+	history_compare(&record, STR("{\"leads\":[{\"id\":\"a\"},{\"id\":\"b\",\"n\":1,\"m\":5}]}"),
+	                h.document, &arena);
+	history_text(&h, 1, &arena, &text);
+	history_json(&h, 1, &arena, &text);
+	buf_put_char(&text, '\0');
+	has(&text, "\n  b  n 2\n");
+	has(&text, "b: n 1 -> 2, m 5 -> nothing\n");
+	has(&text, "\"field\":\"leads\",\"before\":\"a\",\"after\":null");
+	h.subject = STR("d");
+	assert_int_equal(history_count(&h, &arena), 0);
+}
+
 static const struct CMUnitTest tests[] = {
 	WITH_ARENA(amounts_have_the_decimals_of_their_currency),
 	WITH_ARENA(rates_are_percents),
@@ -264,6 +288,7 @@ static const struct CMUnitTest tests[] = {
 	WITH_ARENA(the_object_has_the_same_numbers),
 	WITH_ARENA(what_was_not_read_is_told),
 	WITH_ARENA(a_name_is_told_where_the_key_has_none),
+	WITH_ARENA(list_items_are_matched_by_id),
 };
 
 TESTING_MAIN(tests)

@@ -26,6 +26,7 @@ void cancelling_note(struct cancelling *c, const struct str *keys, unsigned coun
 	unmatched = table_remove(&c->open, hash, is_opposite, &amount_minor);
 	if (unmatched) {
 		*unmatched->mark = *mark = true;
+		c->marked += 2;
 		return;
 	}
 	unmatched = arena_alloc(c->arena, sizeof(*unmatched));

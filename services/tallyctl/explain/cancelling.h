@@ -14,6 +14,7 @@
 struct cancelling {
 	struct table open;
 	struct arena *arena;
+	unsigned marked; /* The number of marks that were set. */
 };
 
 /* Adds a line. If an earlier line has the same keys and the opposite amount, both marks are set.

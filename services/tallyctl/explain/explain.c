@@ -15,6 +15,7 @@
 #include "services/lib/table/kind.h"
 #include "services/tallyctl/explain/explain_history.h"
 #include "services/tallyctl/verify/verify.h"
+#include "services/workers.h"
 
 #define LINES 20
 #define UUID_LEN 36
@@ -28,25 +29,12 @@ struct kept_line {
 	bool exists;
 };
 
-static struct str join2(struct arena *arena, struct str a, struct str b)
-{
-	return arena_join(arena, (struct str[]){ a, b }, 2);
-}
-
-static struct str field_of(const struct redis_value *value, struct str name)
-{
-	for (unsigned i = 0; i + 1 < value->count; i += 2)
-		if (str_eq(value->items[i], name))
-			return value->items[i + 1];
-	return str_of(NULL, 0);
-}
-
 /* False in *found: Redis knows no such commission. */
 static struct rc find_line(struct explain *x, struct str id, bool *found, struct kept_line *out)
 {
 	struct arena *arena = x->session->memory;
 	struct redis_value value;
-	struct str payee, text;
+	struct str payee;
 	size_t space;
 
 	*out = (struct kept_line){ .exists = false };
@@ -60,13 +48,10 @@ static struct rc find_line(struct explain *x, struct str id, bool *found, struct
 		space--;
 	if (space < 2)
 		return OK;
-	out->payee_month = join2(arena, str_of(payee.ptr, space - 1),
-	                         join2(arena, STR(":"), str_from(payee, space)));
-	TRY(redis_admin_value(x->session->redis, key_with_id(KEY_LINES, out->payee_month, arena),
-	                      arena, &value));
-	text = field_of(&value, id);
-	out->exists = text.ptr && record_from_text(&line_type, text, arena, &out->line);
-	return OK;
+	out->payee_month = arena_printf(arena, "%.*s:%.*s", (int)space - 1, payee.ptr,
+	                                STR_ARG(str_from(payee, space)));
+	return explain_hash_record(x, key_with_id(KEY_LINES, out->payee_month, arena), id,
+	                           &line_type, &out->line, &out->exists);
 }
 
 static bool line_agrees(const struct kept_line *kept, const struct told_commission *c)
@@ -109,11 +94,9 @@ static void say_commission(struct explain *x, const struct story *story,
  * the messages tell, and the whole partition has the record. */
 static struct rc read_whole(struct explain *x, struct story *story)
 {
-	struct str order_id = story->order_id;
-
 	x->whole = true;
 	x->outlets = NULL;
-	return story_read(x, order_id, story);
+	return story_read(x, story->order_id, story);
 }
 
 static struct rc find_commission(struct explain *x, struct str id, struct story *story,
@@ -125,8 +108,7 @@ static struct rc find_commission(struct explain *x, struct str id, struct story 
 	if (story->whole || (*out && !(*out)->differs))
 		return OK;
 	TRY(read_whole(x, story));
-	*out = story_commission(story, id);
-	return *out ? story_find_message(x, story, *out) : OK;
+	return find_commission(x, id, story, out);
 }
 
 static struct rc explain_commission(struct explain *x, struct str id, bool *found)
@@ -255,15 +237,6 @@ static struct rc explain_word(struct explain *x, struct str word, struct str mem
 	return OK;
 }
 
-static struct rc find_fleets(struct explain *x)
-{
-	const struct worker *orders = worker_find(STR("orders"));
-	const struct worker *commissions = worker_find(STR("commissions"));
-
-	TRY(session_fleet(x->session, orders, &x->orders));
-	return session_fleet(x->session, commissions, &x->commissions);
-}
-
 /* It is looked for among what the log has of its customer, then of its campaign. */
 static struct rc explain_contact(struct explain *x, struct str contact_id, const char *customer)
 {
@@ -305,7 +278,8 @@ static struct rc explain(struct explain *x)
 	if (member.ptr)
 		TRY(words_check(member));
 	x->session = invocation->session;
-	TRY(find_fleets(x));
+	TRY(session_fleet(x->session, &orders_worker, &x->orders));
+	TRY(session_fleet(x->session, &commissions_worker, &x->commissions));
 	if (of_contact)
 		return explain_contact(x, str_from(word, strlen("contact:")), customer);
 	return explain_word(x, word, member);

@@ -55,7 +55,6 @@ struct told_commission {
 
 /* For anything but money collected. */
 struct told_bonus {
-	struct told_bonus *next;
 	struct bonus_posted bonus;
 	const struct plan_defined *plan;
 	bool stored; /* The amount was read from Redis. */
@@ -97,8 +96,10 @@ struct story {
 	unsigned event_count;
 	struct told_commission *commissions, **last_commission;
 	unsigned commission_count;
-	struct told_bonus *bonuses, **last_bonus;
-	unsigned bonus_count;
+	struct {
+		struct told_bonus *items;
+		unsigned count, capacity;
+	} bonuses;
 	struct credit_node *credits; /* The newest comes first. */
 	bool windows_incomplete; /* Some amounts of monthly or longer windows could not be read. */
 	bool lacks_events;       /* The replayed events do not account for a posted line. */
@@ -117,6 +118,30 @@ struct explain {
 	struct outlet *outlets; /* explain_message.c's */
 };
 
+/* The partition of a key. `partition` and `span` are set only if the topic exists. */
+struct key_log {
+	const char *topic;
+	bool exists;
+	int32_t partition;
+	struct log_span span;
+};
+
+/* The topic is named without its prefix. */
+struct rc explain_key_log(struct explain *, const char *topic, struct str key, struct key_log *out);
+struct rc explain_span(struct explain *, const char *topic, int32_t partitions, int32_t partition,
+                       struct log_span *out);
+/* An empty span causes no request. */
+struct rc explain_read(struct explain *, const char *topic, int32_t partition, struct log_span,
+                       record_fn *, void *self);
+/* Reads the worker's input record at "TOPIC/PARTITION/OFFSET". *out is NULL if there is none. */
+struct rc explain_record_at(struct explain *, const struct fleet *, struct str place,
+                            struct message **out);
+/* Decodes one field of a Redis hash. *found is false if the field is missing or invalid. */
+struct rc explain_hash_record(struct explain *, struct str key, struct str field,
+                              const struct record_type *, void *out, bool *found);
+/* Creates a replay that processes one record at a time. */
+struct replay *explain_replay_new(struct explain *, const struct fleet *,
+                                  const struct replay_sink *);
 /* What K of the worker's shard says of where it began. */
 struct rc explain_beginning(struct explain *, const struct fleet *, int32_t partition,
                             struct cursor_metadata *out);

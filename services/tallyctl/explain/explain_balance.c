@@ -75,8 +75,7 @@ static int by_time(const void *a, const void *b)
 static void take_postings(struct statement *s)
 {
 	for (const struct history_record *r = s->history->records; r; r = r->next) {
-		yyjson_val *data, *entry;
-		size_t index, count;
+		yyjson_val *data;
 
 		if (ends_watch(r))
 			s->change_count = 0;
@@ -86,7 +85,8 @@ static void take_postings(struct statement *s)
 		data = yyjson_doc_get_root(json_parse(r->data, s->memory));
 		if (!yyjson_is_arr(data))
 			take_posting(s, r, data);
-		yyjson_arr_foreach(data, index, count, entry) take_posting(s, r, entry);
+		FOR_EACH_ELEMENT (entry, data)
+			take_posting(s, r, entry);
 	}
 	SORT_N(s->changes, s->change_count, by_time);
 }
@@ -208,11 +208,10 @@ static void posting_json(const struct statement *s, const struct posting *p, str
 
 static void statement_json(const struct statement *s, int64_t limit, struct buf *out)
 {
-	struct json j = json_to(out);
+	struct json j = json_begin(out);
 	int64_t before;
 	unsigned hidden = count_hidden(s, limit, &before);
 
-	json_open(&j, '{');
 	json_put_text(&j, "kind", "balance");
 	json_put_str(&j, "key", s->history->key);
 	history_value_json(s->history, s->memory, &j);

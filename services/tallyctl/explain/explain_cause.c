@@ -5,35 +5,6 @@
 #include "services/lib/table/json_text.h"
 #include "services/tallyctl/explain/explain_history.h"
 
-struct finding {
-	int64_t offset;
-	struct history_record *cause;
-	struct arena *memory;
-};
-
-/* A timer has no event: time itself is the cause. */
-static void take_cause(void *self, const struct message *m)
-{
-	struct finding *f = self;
-	struct message copy;
-	struct envelope envelope;
-	struct fault fault;
-
-	if (m->offset != f->offset)
-		return;
-	f->cause = arena_zalloc(f->memory, sizeof(*f->cause));
-	f->cause->offset = m->offset;
-	f->cause->broker_ms = m->broker_ms;
-	copy = message_copy(m, f->memory);
-	if (message_header(m, STR("tw-control")) ||
-	    !envelope_decode_lenient(&copy, STR(""), 0, f->memory, &envelope, &fault))
-		return;
-	f->cause->type = envelope.event.type;
-	f->cause->id = envelope.event.id;
-	f->cause->source = envelope.event.source;
-	f->cause->data = json_plain(envelope.data, f->memory);
-}
-
 /* All signals in one block have the same cause. */
 static struct str cause_in(struct str signal, struct arena *arena)
 {
@@ -44,15 +15,20 @@ static struct str cause_in(struct str signal, struct arena *arena)
 
 static struct rc find_cause(struct explain *x, const struct fleet *leads, struct history_record *t)
 {
-	struct finding finding = { .memory = x->session->memory };
-	int64_t partition, next;
+	struct arena *arena = x->session->memory;
+	struct envelope envelope;
+	struct fault fault;
+	struct message *m;
 
-	if (!place_parse(cause_in(t->data, finding.memory), leads, &partition, &finding.offset))
+	TRY(explain_record_at(x, leads, cause_in(t->data, arena), &m));
+	if (!m)
 		return OK;
-	TRY(kafka_cluster_read_span(x->session->cluster, leads->topic, (int32_t)partition,
-	                            (struct log_span){ finding.offset, finding.offset + 1 },
-	                            take_cause, &finding, &next));
-	t->cause = finding.cause;
+	t->cause = arena_zalloc(arena, sizeof(*t->cause));
+	t->cause->offset = m->offset;
+	/* A timer has no event: time itself is the cause. */
+	if (!message_header(m, STR("tw-control")) &&
+	    envelope_decode_lenient(m, STR(""), 0, arena, &envelope, &fault))
+		history_set_event(t->cause, &envelope, arena);
 	return OK;
 }
 

@@ -4,8 +4,11 @@
  */
 #include <inttypes.h>
 
+#include "common/base/hash.h"
 #include "common/base/timestamp.h"
+#include "common/host/connection.h"
 #include "services/tallyctl/explain/explain.h"
+#include "services/tallyctl/verify/verify.h"
 
 const char *told_words(enum told told)
 {
@@ -35,7 +38,7 @@ bool record_from_text(const struct record_type *type, struct str text, struct ar
 	struct block block;
 	struct fault fault;
 
-	if (!block_decode(&m, arena, &block, &fault) || !(entry = block_next(&block)))
+	if (!text.ptr || !block_decode(&m, arena, &block, &fault) || !(entry = block_next(&block)))
 		return false;
 	return record_decode(type, entry, STR(""), out, arena, &fault);
 }
@@ -82,5 +85,77 @@ struct rc explain_currency(struct explain *x, struct str *out)
 {
 	TRY(reference_read(x->session, x->reference));
 	*out = explain_locality(x).currency;
+	return OK;
+}
+
+struct rc explain_span(struct explain *x, const char *topic, int32_t partitions, int32_t partition,
+                       struct log_span *out)
+{
+	struct log_span *all = arena_alloc(x->session->memory, (size_t)partitions * sizeof(*all));
+
+	TRY(kafka_cluster_spans(x->session->cluster, topic, partitions, all));
+	*out = all[partition];
+	return OK;
+}
+
+struct rc explain_key_log(struct explain *x, const char *topic, struct str key, struct key_log *out)
+{
+	struct topic_state state;
+
+	out->topic = connection_topic(x->session->config, topic, x->session->memory);
+	TRY(kafka_cluster_topic(x->session->cluster, out->topic, &state));
+	out->exists = state.exists;
+	if (!state.exists)
+		return OK;
+	out->partition = hash_partition(key, state.partitions);
+	return explain_span(x, out->topic, state.partitions, out->partition, &out->span);
+}
+
+struct rc explain_read(struct explain *x, const char *topic, int32_t partition,
+                       struct log_span span, record_fn *each, void *self)
+{
+	int64_t next;
+
+	if (span.start >= span.end)
+		return OK;
+	return kafka_cluster_read_span(x->session->cluster, topic, partition, span, each, self,
+	                               &next);
+}
+
+struct record_search {
+	int64_t offset;
+	struct arena *arena;
+	struct message **found;
+};
+
+static void copy_match(void *self, const struct message *m)
+{
+	struct record_search *search = self;
+
+	if (m->offset != search->offset)
+		return;
+	*search->found = arena_alloc(search->arena, sizeof(*m));
+	**search->found = message_copy(m, search->arena);
+}
+
+struct rc explain_record_at(struct explain *x, const struct fleet *fleet, struct str place,
+                            struct message **out)
+{
+	int64_t partition, at;
+
+	*out = NULL;
+	if (!place_parse(place, fleet, &partition, &at))
+		return OK;
+	return explain_read(x, fleet->topic, (int32_t)partition, (struct log_span){ at, at + 1 },
+	                    copy_match, &(struct record_search){ at, x->session->memory, out });
+}
+
+struct rc explain_hash_record(struct explain *x, struct str key, struct str field,
+                              const struct record_type *type, void *out, bool *found)
+{
+	struct redis_value hash;
+
+	TRY(redis_admin_value(x->session->redis, key, x->session->memory, &hash));
+	*found = record_from_text(type, redis_value_field(&hash, field), x->session->memory, out);
 	return OK;
 }

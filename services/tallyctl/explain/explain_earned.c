@@ -14,13 +14,11 @@
 static void add_bonus(struct earned *e, const struct bonus_posted *bonus)
 {
 	struct arena *arena = e->explain->session->memory;
-	struct told_bonus *item = arena_zalloc(arena, sizeof(*item));
+	struct told_bonus item = { .plan = explain_plan(e->explain, bonus->plan_id,
+		                                        bonus->plan_version) };
 
-	record_copy(&bonus_posted_type, bonus, &item->bonus, arena);
-	item->plan = explain_plan(e->explain, bonus->plan_id, bonus->plan_version);
-	*e->story->last_bonus = item;
-	e->story->last_bonus = &item->next;
-	e->story->bonus_count++;
+	record_copy(&bonus_posted_type, bonus, &item.bonus, arena);
+	ARENA_APPEND(arena, e->story->bonuses, item);
 }
 
 static void take_posted(void *self, const struct preview_posting *posted)

@@ -8,22 +8,20 @@
  * contacts (contacts:), or of several.
  */
 #include <inttypes.h>
+#include <stdlib.h>
 
-#include "common/base/hash.h"
 #include "common/base/timestamp.h"
 #include "common/domain/calendar.h"
 #include "common/domain/measure.h"
-#include "common/host/connection.h"
 #include "common/runtime/dispatch.h"
 #include "services/lib/admin/words.h"
 #include "services/lib/query/keys.h"
+#include "services/lib/query/snapshot.h"
 #include "services/lib/table/kind.h"
 #include "services/scoreboard/quantity.h"
 #include "services/tallyctl/explain/explain_history.h"
 
 #define DAYS_MOST 400
-
-enum family { OF_SALES, OF_LEADS, OF_CONTACTS };
 
 /* Which of them is known to whoever has them. */
 union amounts {
@@ -45,12 +43,6 @@ struct day_sum {
 	union amounts amounts;
 };
 
-/* Of a payee's rows only those of the seat there: the unit, and where a row names it. */
-struct seat {
-	struct str id;
-	size_t field;
-};
-
 /* "<kind>:<id>:<period>" */
 struct scope {
 	struct str kind, id, period;
@@ -58,14 +50,12 @@ struct scope {
 
 struct summing {
 	struct explain *explain;
-	const struct seat *seat; /* NULL: all rows */
-	enum family family;
+	const struct scope *seat; /* Unless this is NULL, only a payee's rows in this unit count. */
+	enum key_family family;   /* KEY_SALES, KEY_LEADS or KEY_CONTACTS */
 	struct scope scope;
 	struct fiscal_year fiscal;
 	struct str key, currency;
-	const char *topic;
-	int32_t partition;
-	struct redis_value held;
+	struct key_log log;
 	union amounts sum;
 	struct day_sum days[DAYS_MOST];
 	unsigned day_count;
@@ -79,11 +69,9 @@ struct summing {
 
 static const struct record_type *type_of(const struct summing *s)
 {
-	static const struct record_type *const types[] = { [OF_SALES] = &figures_type,
-		                                           [OF_LEADS] = &lead_figures_type,
-		                                           [OF_CONTACTS] = &contact_figures_type };
-
-	return types[s->family];
+	if (s->family == KEY_CONTACTS)
+		return &contact_figures_type;
+	return s->family == KEY_LEADS ? &lead_figures_type : &figures_type;
 }
 
 static int64_t *figure_at(const struct summing *s, const union amounts *a, unsigned n)
@@ -116,9 +104,10 @@ static void figures_text(const struct summing *s, const union amounts *a)
 	buf_put_char(out, '\n');
 }
 
-static void figures_json(const struct summing *s, const union amounts *a, struct json *j)
+static void figures_json(const struct summing *s, const char *name, const union amounts *a,
+                         struct json *j)
 {
-	json_open(j, '{');
+	json_put_open(j, name, '{');
 	for (unsigned n = 0; n < type_of(s)->field_count; n++)
 		if (is_amount(s, n) && *figure_at(s, a, n))
 			json_put_i64(j, type_of(s)->fields[n].name.ptr, *figure_at(s, a, n));
@@ -135,7 +124,7 @@ static union amounts held_figures(const struct summing *s, const struct redis_va
 			if (str_eq(held->items[i], type_of(s)->fields[n].name))
 				(void)str_to_i64(held->items[i + 1], figure_at(s, &a, n));
 	/* An aggregate from an earlier release has only the whole quantity. */
-	if (s->family == OF_SALES)
+	if (s->family == KEY_SALES)
 		quantities_add_row(&a.sales, &(struct figures){ 0 });
 	return a;
 }
@@ -161,10 +150,13 @@ static bool in_period(const struct summing *s, int32_t day)
 	return false;
 }
 
-static bool in_seat(const struct seat *seat, const struct measure *m)
+static bool in_seat(const struct scope *seat, const struct measure *m)
 {
-	return !seat ||
-	       str_eq(*(const struct str *)(const void *)((const char *)m + seat->field), seat->id);
+	struct units units = { .team_id = m->team_id,
+		               .city_id = m->city_id,
+		               .region_id = m->region_id };
+
+	return !seat || units_contain(units, seat->kind, seat->id);
 }
 
 /* False: the row says nothing of them. Of a seat only what boards rank by counts. */
@@ -173,12 +165,12 @@ static bool amounts_of(const struct summing *s, const struct measure *m, union a
 	bool others = m->leads || m->contacts;
 
 	memset(out, 0, sizeof(*out));
-	if (s->family == OF_CONTACTS) {
+	if (s->family == KEY_CONTACTS) {
 		if (m->contacts)
 			out->contacts = *m->contacts;
 		return m->contacts;
 	}
-	if (s->family == OF_LEADS) {
+	if (s->family == KEY_LEADS) {
 		if (m->leads && s->seat)
 			out->leads.visits_valid = m->leads->visits_valid;
 		else if (m->leads)
@@ -194,18 +186,18 @@ static bool amounts_of(const struct summing *s, const struct measure *m, union a
 
 static bool amounts_fit(const struct summing *s, const union amounts *a, const union amounts *b)
 {
-	if (s->family == OF_CONTACTS)
+	if (s->family == KEY_CONTACTS)
 		return contact_figures_fit(&a->contacts, &b->contacts);
-	return s->family == OF_LEADS
+	return s->family == KEY_LEADS
 	               ? lead_figures_fit(&a->leads, &b->leads)
 	               : figures_fit(&a->sales, &b->sales) && quantities_fit(&a->sales, &b->sales);
 }
 
 static void amounts_add(const struct summing *s, union amounts *into, const union amounts *change)
 {
-	if (s->family == OF_CONTACTS)
+	if (s->family == KEY_CONTACTS)
 		contact_figures_add(&into->contacts, &change->contacts);
-	else if (s->family == OF_LEADS)
+	else if (s->family == KEY_LEADS)
 		lead_figures_add(&into->leads, &change->leads);
 	else
 		quantities_add_row(&into->sales, &change->sales);
@@ -243,8 +235,8 @@ static void add_row(struct summing *s, const struct message *m, const struct mea
 		return;
 	row = arena_zalloc(arena, sizeof(*row));
 	amounts_add(s, &row->amounts, &amounts);
-	row->place =
-		arena_printf(arena, "%s/%" PRId32 "/%" PRId64, s->topic, s->partition, m->offset);
+	row->place = arena_printf(arena, "%s/%" PRId32 "/%" PRId64, s->log.topic, s->log.partition,
+	                          m->offset);
 	row->source = arena_str(arena, header_text(m, STR("tw-src")));
 	row->summed = arena_str(arena, header_text(m, STR(SUMMED_HEADER)));
 	*s->last = row;
@@ -274,25 +266,14 @@ static void take_block(void *self, const struct message *m)
 
 static struct rc read_rows(struct summing *s)
 {
-	struct session *session = s->explain->session;
 	struct str parts[] = { s->scope.kind, STR(":"), s->scope.id };
-	struct str owner = arena_join(session->memory, parts, 3);
-	struct topic_state state;
-	struct log_span *spans;
-	int64_t next;
+	struct str owner = arena_join(s->explain->session->memory, parts, 3);
 
-	s->topic = connection_topic(session->config, "measures", session->memory);
-	TRY(kafka_cluster_topic(session->cluster, s->topic, &state));
-	if (!state.exists)
+	TRY(explain_key_log(s->explain, "measures", owner, &s->log));
+	if (!s->log.exists)
 		return rc_fail(RC_NOT_FOUND, "topic %s does not exist: run tallyctl topics create",
-		               s->topic);
-	s->partition = hash_partition(owner, state.partitions);
-	spans = arena_alloc(session->memory, (size_t)state.partitions * sizeof(*spans));
-	TRY(kafka_cluster_spans(session->cluster, s->topic, state.partitions, spans));
-	if (spans[s->partition].end == spans[s->partition].start)
-		return OK;
-	TRY(kafka_cluster_read_span(session->cluster, s->topic, s->partition, spans[s->partition],
-	                            take_block, s, &next));
+		               s->log.topic);
+	TRY(explain_read(s->explain, s->log.topic, s->log.partition, s->log.span, take_block, s));
 	if (s->beyond)
 		return rc_fail(RC_DATA, "%.*s: the sum exceeds 64 bits", STR_ARG(s->key));
 	return OK;
@@ -368,17 +349,14 @@ static void sales_json(const struct summing *s, const union amounts *held)
 
 	json_put_text(&j, "kind", "figures");
 	json_put_str(&j, "key", s->key);
-	json_name(&j, "value");
-	figures_json(s, held, &j);
-	json_name(&j, "sum");
-	figures_json(s, &s->sum, &j);
+	figures_json(s, "value", held, &j);
+	figures_json(s, "sum", &s->sum, &j);
 	json_put_bool(&j, "redis_agrees", figures_agree(s, held, &s->sum));
 	json_put_open(&j, "days", '[');
 	for (unsigned i = 0; i < s->day_count; i++) {
 		json_open(&j, '{');
 		json_put_str(&j, "day", str_of(day, date_format(s->days[i].day, day)));
-		json_name(&j, "figures");
-		figures_json(s, &s->days[i].amounts, &j);
+		figures_json(s, "figures", &s->days[i].amounts, &j);
 		json_close(&j, '}');
 	}
 	json_close(&j, ']');
@@ -389,24 +367,16 @@ static void sales_json(const struct summing *s, const union amounts *held)
 		json_put_str(&j, "place", r->place);
 		json_put_str(&j, "source", r->source);
 		sources_json(s, r, &j);
-		json_name(&j, "figures");
-		figures_json(s, &r->amounts, &j);
+		figures_json(s, "figures", &r->amounts, &j);
 		json_close(&j, '}');
 	}
 	json_close(&j, ']');
 	json_end(&j);
 }
 
-static void sort_days(struct summing *s)
+static int by_day(const void *a, const void *b)
 {
-	for (unsigned i = 1; i < s->day_count; i++) {
-		struct day_sum moved = s->days[i];
-		unsigned at = i;
-
-		for (; at > 0 && s->days[at - 1].day > moved.day; at--)
-			s->days[at] = s->days[at - 1];
-		s->days[at] = moved;
-	}
+	return COMPARE_NUMBERS(((const struct day_sum *)a)->day, ((const struct day_sum *)b)->day);
 }
 
 static struct rc parse_scope(struct str rest, struct scope *out)
@@ -417,9 +387,9 @@ static struct rc parse_scope(struct str rest, struct scope *out)
 	return words_id_period(rest, &out->id, &out->period, &kind);
 }
 
-static struct rc explain_scope(struct explain *x, struct str key, enum family family,
+static struct rc explain_scope(struct explain *x, struct str key, enum key_family family,
                                struct scope scope, const struct redis_value *held,
-                               const struct seat *seat)
+                               const struct scope *seat)
 {
 	struct summing *s = arena_zalloc(x->session->memory, sizeof(*s));
 	union amounts figures;
@@ -439,7 +409,7 @@ static struct rc explain_scope(struct explain *x, struct str key, enum family fa
 	rc = read_rows(s);
 	arena_release(&s->scratch);
 	TRY(rc);
-	sort_days(s);
+	SORT_N(s->days, s->day_count, by_day);
 	if (x->invocation->json)
 		sales_json(s, &figures);
 	else
@@ -453,63 +423,37 @@ static struct rc explain_scope(struct explain *x, struct str key, enum family fa
  * the payee did while there. */
 static struct rc explain_board(struct explain *x, struct str key, struct str member)
 {
-	static const struct {
-		const char *kind;
-		size_t field;
-	} units[] = { { "team", offsetof(struct measure, team_id) },
-		      { "city", offsetof(struct measure, city_id) },
-		      { "region", offsetof(struct measure, region_id) } };
 	struct arena *arena = x->session->memory;
 	struct str rest = str_from(key, key_prefix(KEY_BOARD).len), held_by, figure;
 	struct scope board, scope;
-	struct seat seat = { .field = 0 };
 	struct redis_value held;
-	bool leads;
+	enum key_family family;
 
 	if (!member.ptr)
 		return rc_fail(RC_USAGE, "missing argument: tallyctl explain KEY MEMBER explains "
 		                         "one member of a leaderboard");
 	figure = str_split(&rest, ':');
-	leads = str_eq(figure, ranked_name(RANKED_VISITS));
+	family = str_eq(figure, ranked_name(RANKED_VISITS)) ? KEY_LEADS : KEY_SALES;
 	TRY(parse_scope(rest, &board));
 	scope = (struct scope){ str_eq_c(board.id, "teams") ? STR("team") : STR("payee"), member,
 		                board.period };
-	held_by = key_name(KEY(leads ? KEY_LEADS : KEY_SALES, scope.kind, member, board.period),
-	                   arena);
-	for (size_t u = 0; u < sizeof(units) / sizeof(units[0]); u++)
-		if (str_eq_c(board.kind, units[u].kind)) {
-			seat = (struct seat){ board.id, units[u].field };
-			held_by = key_name(
-				KEY(KEY_SEAT, member, board.kind, board.id, board.period), arena);
-		}
+	held_by = key_name(KEY(family, scope.kind, member, board.period), arena);
+	if (scope_is_unit(board.kind))
+		held_by =
+			key_name(KEY(KEY_SEAT, member, board.kind, board.id, board.period), arena);
 	TRY(redis_admin_value(x->session->redis, held_by, arena, &held));
 	if (held.count == 0)
 		return rc_fail(RC_NOT_FOUND, "%.*s has no member %.*s", STR_ARG(key),
 		               STR_ARG(member));
-	return explain_scope(x, held_by, leads ? OF_LEADS : OF_SALES, scope, &held,
-	                     seat.id.ptr ? &seat : NULL);
-}
-
-/* scope: what of the key follows the family's name. False: it holds no figures. */
-static bool find_family(struct str key, enum family *family, struct str *scope)
-{
-	static const enum key_family keys[] = {
-		[OF_SALES] = KEY_SALES, [OF_LEADS] = KEY_LEADS, [OF_CONTACTS] = KEY_CONTACTS
-	};
-
-	for (enum family f = OF_SALES; f <= OF_CONTACTS; f++)
-		if (str_starts(key, key_prefix(keys[f]))) {
-			*family = f;
-			*scope = str_from(key, key_prefix(keys[f]).len);
-			return true;
-		}
-	return false;
+	return explain_scope(x, held_by, family, scope, &held,
+	                     scope_is_unit(board.kind) ? &board : NULL);
 }
 
 struct rc explain_key(struct explain *x, struct str key, struct str member)
 {
-	enum family family = OF_SALES;
-	struct str rest = key;
+	enum key_family family = str_starts(key, key_prefix(KEY_LEADS))      ? KEY_LEADS
+	                         : str_starts(key, key_prefix(KEY_CONTACTS)) ? KEY_CONTACTS
+	                                                                     : KEY_SALES;
 	struct redis_value held;
 	struct scope scope;
 
@@ -533,7 +477,7 @@ struct rc explain_key(struct explain *x, struct str key, struct str member)
 		return explain_month(x, str_from(key, 4));
 	if (str_starts(key, key_prefix(KEY_LINES)))
 		return explain_month(x, str_from(key, 6));
-	if (!find_family(key, &family, &rest))
+	if (!str_starts(key, key_prefix(family)))
 		return rc_fail(
 			RC_USAGE,
 			"%.*s: only keys of sales:, leads:, contacts:, pay:, lines:, board:, "
@@ -542,7 +486,7 @@ struct rc explain_key(struct explain *x, struct str key, struct str member)
 			"be "
 			"explained; tallyctl key --redis shows others",
 			STR_ARG(key));
-	TRY(parse_scope(rest, &scope));
+	TRY(parse_scope(str_from(key, key_prefix(family).len), &scope));
 	TRY(redis_admin_value(x->session->redis, key, x->session->memory, &held));
 	if (held.count == 0)
 		return rc_fail(RC_NOT_FOUND, "%.*s: no such key", STR_ARG(key));

@@ -163,15 +163,11 @@ static void take_record(void *self, const struct message *m)
 
 static struct rc look_through(struct finding *f, int64_t from, int64_t to)
 {
-	struct log_span span = { from > f->log.start ? from : f->log.start,
-		                 to < f->log.end ? to : f->log.end };
-	int64_t next;
+	struct log_span span = { MAX(from, f->log.start), MIN(to, f->log.end) };
 
-	if (span.start >= span.end)
-		return OK;
-	f->read += span.end - span.start;
-	return kafka_cluster_read_span(f->explain->session->cluster, f->explain->orders.topic,
-	                               f->partition, span, take_record, f, &next);
+	f->read += MAX(span.end - span.start, 0);
+	return explain_read(f->explain, f->explain->orders.topic, f->partition, span, take_record,
+	                    f);
 }
 
 static bool is_near(const struct finding *f, int64_t offset, int64_t around)
@@ -264,29 +260,25 @@ static struct rc find_dead(struct finding *f)
 	struct session *session = f->explain->session;
 	const char *topic = arena_printf(session->memory, "%s.dlq", f->explain->orders.topic).ptr;
 	struct topic_state state;
-	struct log_span *spans;
-	int64_t next;
+	struct log_span span;
 
 	TRY(kafka_cluster_topic(session->cluster, topic, &state));
 	if (!state.exists || state.partitions <= f->partition)
 		return OK;
-	spans = arena_alloc(session->memory, (size_t)state.partitions * sizeof(*spans));
-	TRY(kafka_cluster_spans(session->cluster, topic, state.partitions, spans));
-	f->too_many |= spans[f->partition].end - spans[f->partition].start > DEAD_MOST;
-	if (f->too_many || spans[f->partition].end == spans[f->partition].start)
-		return OK;
-	return kafka_cluster_read_span(session->cluster, topic, f->partition, spans[f->partition],
-	                               take_dead, f, &next);
+	TRY(explain_span(f->explain, topic, state.partitions, f->partition, &span));
+	f->too_many |= span.end - span.start > DEAD_MOST;
+	return f->too_many ? OK : explain_read(f->explain, topic, f->partition, span, take_dead, f);
 }
 
 /* ---- the finding ----------------------------------------------------------------------- */
 
-struct rc finding_begin(struct explain *x, const struct story *story, struct log_span log,
-                        struct finding *f, bool *possible)
+struct rc finding_begin(struct explain *x, const struct story *story, struct finding *f,
+                        bool *possible)
 {
-	*f = (struct finding){
-		.explain = x, .order_id = story->order_id, .partition = story->partition, .log = log
-	};
+	*f = (struct finding){ .explain = x,
+		               .order_id = story->order_id,
+		               .partition = story->partition,
+		               .log = story->log };
 	TRY(ask_redis(f, possible));
 	if (!*possible)
 		return OK;
@@ -306,7 +298,7 @@ static bool was_refused(const struct finding *f, const struct told_event *e)
 bool finding_closes(const struct finding *f, const struct story *story)
 {
 	unsigned refused = 0;
-	struct buf made;
+	struct str made;
 
 	if (!story->order || f->recalculated)
 		return false;
@@ -315,7 +307,6 @@ bool finding_closes(const struct finding *f, const struct story *story)
 			return false;
 		refused += e->told == TOLD_REFUSED;
 	}
-	buf_init(&made, f->explain->session->memory);
-	record_encode(&order_type, story->order, &made);
-	return refused == f->dead_count && str_eq(buf_str(&made), f->document);
+	made = record_to_json(&order_type, story->order, f->explain->session->memory);
+	return refused == f->dead_count && str_eq(made, f->document);
 }

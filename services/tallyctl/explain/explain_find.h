@@ -38,8 +38,8 @@ struct finding {
 };
 
 /* *possible is false where Redis has not enough of the order to go by, or there is too much. */
-struct rc finding_begin(struct explain *, const struct story *, struct log_span log,
-                        struct finding *out, bool *possible);
+struct rc finding_begin(struct explain *, const struct story *, struct finding *out,
+                        bool *possible);
 /* Reads the records up to so many before and behind each spot; `records` grows. */
 struct rc finding_look(struct finding *, int64_t around);
 /* Was all of the order found? story: what the fold made of the records. */

@@ -148,12 +148,12 @@ static struct history_record *add_record(struct history_reader *r, const struct 
 	t->type = type;
 	t->last_change = &t->changes;
 	t->last_effect = &t->effects;
-	*r->history->last = t;
-	r->history->last = &t->next;
+	*r->history->last = r->record = t;
 	return t;
 }
 
-static void fold(struct history_reader *r, const struct message *m)
+/* Replays the record that was added last. An optional record stays only if it had an effect. */
+static void fold(struct history_reader *r, const struct message *m, bool optional)
 {
 	struct message copy = message_copy(m, r->explain->session->memory);
 	const struct process_stats *stats = replay_stats(r->replay);
@@ -170,6 +170,10 @@ static void fold(struct history_reader *r, const struct message *m)
 		history_compare(r->record, before, r->document, r->explain->session->memory);
 	if (stats->skipped > skipped)
 		r->record->told = TOLD_REPEATED;
+	if (optional && !r->record->changes && !r->record->effects)
+		*r->history->last = NULL;
+	else
+		r->history->last = &r->record->next;
 }
 
 /* A customer key is shared by three entities: history for contacts and lists, buyer for
@@ -223,44 +227,25 @@ static bool is_own_event(struct history_reader *r, const struct message *m)
 	              r->history->id);
 }
 
+void history_set_event(struct history_record *t, const struct envelope *envelope,
+                       struct arena *arena)
+{
+	t->type = envelope->event.type;
+	t->id = envelope->event.id;
+	t->source = envelope->event.source;
+	t->data = json_plain(envelope->data, arena);
+	t->time_ms = envelope->event.time_ms;
+}
+
 static void fold_event(struct history_reader *r, const struct message *m)
 {
 	struct arena *arena = r->explain->session->memory;
 	struct envelope envelope = envelope_of(m, arena);
-	struct history_record *t;
 
 	if (belongs_to_other_entity(r->history->entity, envelope.event.type))
 		return;
-	t = add_record(r, m, envelope.event.type);
-	t->id = envelope.event.id;
-	t->source = envelope.event.source;
-	t->data = json_plain(envelope.data, arena);
-	t->time_ms = envelope.event.time_ms;
-	r->record = t;
-	fold(r, m);
-}
-
-/* Removes the most recent record from the history. */
-static void drop_record(struct history_reader *r, const struct history_record *latest)
-{
-	struct history_record **before = &r->history->records;
-
-	while (*before != latest)
-		before = &(*before)->next;
-	*before = NULL;
-	r->history->last = before;
-}
-
-/* A control record is listed only if it had an effect. */
-static void fold_control(struct history_reader *r, const struct message *m, struct str type)
-{
-	struct history_record *t = add_record(r, m, type);
-
-	t->time_ms = m->broker_ms;
-	r->record = t;
-	fold(r, m);
-	if (!t->changes && !t->effects)
-		drop_record(r, t);
+	history_set_event(add_record(r, m, envelope.event.type), &envelope, arena);
+	fold(r, m, false);
 }
 
 /* ---- the log ------------------------------------------------------------- */
@@ -311,10 +296,7 @@ static void fold_entries(struct history_reader *r, const struct message *m,
 	t->data = one ? str_of(alone.value.ptr + 1, alone.value.len - 2) : alone.value;
 	t->source = arena_str(r->explain->session->memory, header_text(m, STR("tw-src")));
 	t->time_ms = time_ms;
-	r->record = t;
-	fold(r, &alone);
-	if (is_decided(r->history->entity) && !t->changes && !t->effects)
-		drop_record(r, t);
+	fold(r, &alone, is_decided(r->history->entity));
 }
 
 static void take_block(struct history_reader *r, const struct message *m)
@@ -370,9 +352,11 @@ static void take_record(void *self, const struct message *m)
 
 	arena_clear(&r->scratch);
 	if (control_decode(m, STR(""), 0, &r->scratch, &envelope)) {
-		if (!is_foreign_timer(r, &envelope, &r->scratch))
-			fold_control(r, m,
-			             arena_str(r->explain->session->memory, envelope.event.type));
+		if (is_foreign_timer(r, &envelope, &r->scratch))
+			return;
+		add_record(r, m, arena_str(r->explain->session->memory, envelope.event.type));
+		r->record->time_ms = m->broker_ms;
+		fold(r, m, true);
 	} else if (!r->history->fleet.worker->inputs || message_header(m, STR("tw-entry"))) {
 		take_block(r, m);
 	} else if (m->key.ptr && is_own_event(r, m)) {
@@ -385,15 +369,12 @@ static void take_record(void *self, const struct message *m)
 /* Marks the records that the entity is still holding back. */
 static void mark_waiting(struct history *h, struct arena *arena)
 {
-	yyjson_val *document = yyjson_doc_get_root(json_parse(h->document, arena)), *held;
-	size_t index, count;
+	yyjson_val *document = yyjson_doc_get_root(json_parse(h->document, arena));
 
-	yyjson_arr_foreach(
-		yyjson_obj_get(yyjson_obj_get(document, "_"), "held"), index, count,
-		held) for (struct history_record *t = h->records; t;
-	                   t = t->next) if (t->offset ==
-	                                    yyjson_get_sint(yyjson_obj_get(held, "offset")))
-		t->told = TOLD_WAITING;
+	FOR_EACH_ELEMENT (held, yyjson_obj_get(yyjson_obj_get(document, "_"), "held"))
+		for (struct history_record *t = h->records; t; t = t->next)
+			if (t->offset == yyjson_get_sint(yyjson_obj_get(held, "offset")))
+				t->told = TOLD_WAITING;
 }
 
 /* An entity without fields is not stored, as after a request for an unknown campaign. */
@@ -410,7 +391,6 @@ static struct rc replay_log(struct history_reader *r, const struct log_span *log
 	struct history *h = r->history;
 	struct cursor_metadata first;
 	struct redis_value held;
-	int64_t next;
 
 	TRY(explain_beginning(x, &h->fleet, h->partition, &first));
 	if (log->start > first.origin)
@@ -419,65 +399,39 @@ static struct rc replay_log(struct history_reader *r, const struct log_span *log
 		               ": deleted records cannot be explained",
 		               h->fleet.topic, h->partition, log->start, first.origin);
 	replay_begin(r->replay, h->partition, &first);
-	if (log->end > log->start)
-		TRY(kafka_cluster_read_span(x->session->cluster, h->fleet.topic, h->partition, *log,
-		                            take_record, r, &next));
+	TRY(explain_read(x, h->fleet.topic, h->partition, *log, take_record, r));
 	TRY(r->failed);
 	h->document = document_now(r, true);
-	if (h->document.ptr)
-		mark_waiting(h, x->session->memory);
+	mark_waiting(h, x->session->memory);
 	TRY(redis_admin_value(x->session->redis, h->key, x->session->memory, &held));
 	h->agrees = matches_redis(&held, h->document);
 	return OK;
 }
 
-static struct rc read_history(struct explain *x, struct history *h)
+struct rc history_read(struct explain *x, struct str key, struct history *h)
 {
 	struct history_reader r = { .explain = x, .history = h };
-	const struct config *config = x->session->config;
 	struct replay_sink sink = {
 		.to = &r, .output = take_output, .entry = take_entry, .reference = read_reference
 	};
-	struct replay_options how = {
-		.topic_prefix = str_from_c(config->topic_prefix),
-		.group_prefix = str_from_c(config->group_prefix),
-		.partitions = h->fleet.partitions,
-		.batch_records = 1,
-	};
-	struct log_span *spans =
-		arena_alloc(x->session->memory, (size_t)h->fleet.partitions * sizeof(*spans));
+	const struct worker *worker;
+	struct log_span log;
 	struct rc rc;
 
+	*h = (struct history){ .key = key, .last = &h->records };
+	h->entity = find_entity(key, &worker);
+	h->id = str_from(key, h->entity->prefix.len);
+	TRY(session_fleet(x->session, worker, &h->fleet));
+	h->partition = entity_partition(h->entity, h->id, h->fleet.partitions);
 	TRY(reference_read(x->session, x->reference));
 	h->here = explain_locality(x);
-	TRY(kafka_cluster_spans(x->session->cluster, h->fleet.topic, h->fleet.partitions, spans));
-	r.replay = replay_new(h->fleet.worker, &how, x->reference, &sink);
+	TRY(explain_span(x, h->fleet.topic, h->fleet.partitions, h->partition, &log));
+	r.replay = explain_replay_new(x, &h->fleet, &sink);
 	arena_init(&r.scratch, 1U << 16);
-	rc = replay_log(&r, &spans[h->partition]);
+	rc = replay_log(&r, &log);
 	arena_release(&r.scratch);
 	replay_free(r.replay);
 	return rc;
-}
-
-static bool concerns_any(const struct history *h, struct arena *arena)
-{
-	for (const struct history_record *t = h->records; t; t = t->next)
-		if (history_concerns(h, t, arena))
-			return true;
-	return false;
-}
-
-struct rc history_read(struct explain *x, struct str key, struct history *h)
-{
-	const struct worker *worker;
-
-	*h = (struct history){ .key = key };
-	h->entity = find_entity(key, &worker);
-	h->id = str_from(key, h->entity->prefix.len);
-	h->last = &h->records;
-	TRY(session_fleet(x->session, worker, &h->fleet));
-	h->partition = entity_partition(h->entity, h->id, h->fleet.partitions);
-	return read_history(x, h);
 }
 
 struct rc explain_history(struct explain *x, struct str key, struct str subject)
@@ -488,7 +442,7 @@ struct rc explain_history(struct explain *x, struct str key, struct str subject)
 	h->subject = subject;
 	if (!h->document.ptr && !h->records)
 		return rc_fail(RC_NOT_FOUND, "%.*s: there is no such key", STR_ARG(key));
-	if (subject.ptr && !concerns_any(h, x->session->memory))
+	if (subject.ptr && !history_count(h, x->session->memory))
 		return rc_fail(RC_NOT_FOUND, "%.*s has no item named %.*s", STR_ARG(key),
 		               STR_ARG(subject));
 	TRY(history_find_causes(x, h));

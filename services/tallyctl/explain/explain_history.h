@@ -11,6 +11,17 @@
 
 #include "services/tallyctl/explain/explain.h"
 
+/* These loops declare their variables, and skip NULL or a JSON value of another type. */
+#define FOR_EACH_ELEMENT(item, array)                                                          \
+	for (yyjson_arr_iter item##_i_ = yyjson_arr_iter_with(array), *item##_p_ = &item##_i_; \
+	     item##_p_; item##_p_ = NULL)                                                      \
+		for (yyjson_val * item; (item = yyjson_arr_iter_next(item##_p_));)
+#define FOR_EACH_MEMBER(key, value, object)                                                  \
+	for (yyjson_obj_iter key##_i_ = yyjson_obj_iter_with(object), *key##_p_ = &key##_i_; \
+	     key##_p_; key##_p_ = NULL)                                                      \
+		for (yyjson_val * key, *value; (key = yyjson_obj_iter_next(key##_p_)) &&     \
+		                               (value = yyjson_obj_iter_get_val(key));)
+
 /* A change to one public field. */
 struct history_change {
 	struct history_change *next;
@@ -31,9 +42,9 @@ struct history_record {
 	int64_t offset;
 	int64_t time_ms; /* 0: none */
 	int64_t broker_ms;
-	struct str type, id, source;        /* source is the producer or a log position. */
-	struct str data;                    /* an array if several entries shared a block */
-	const struct history_record *cause; /* The cause of a signal. A deadline has no id. */
+	struct str type, id, source;  /* source is the producer or a log position. */
+	struct str data;              /* an array if several entries shared a block */
+	struct history_record *cause; /* The cause of a signal. A deadline has no id. */
 	enum told told;
 	struct str reason, path; /* TOLD_REFUSED */
 	struct history_change *changes, **last_change;
@@ -54,6 +65,7 @@ struct history {
 
 /* Replays the records of the entity with this key. */
 struct rc history_read(struct explain *, struct str key, struct history *out);
+void history_set_event(struct history_record *, const struct envelope *, struct arena *);
 /* Finds the events behind the signals of an alert, as far as they are shown. */
 struct rc history_find_causes(struct explain *, struct history *alert);
 
@@ -70,8 +82,8 @@ struct rc explain_buyer(struct explain *, struct str key);
 struct rc explain_suppressed_contact(struct explain *, struct str customer_key,
                                      struct str contact_id);
 
-/* Returns true if the record's data, changes or outputs mention the history's subject. */
-bool history_concerns(const struct history *, const struct history_record *, struct arena *);
+/* Counts the records whose data, changes or outputs mention the history's subject. */
+int64_t history_count(const struct history *, struct arena *);
 void history_text(const struct history *, int64_t limit, struct arena *, struct buf *out);
 void history_json(const struct history *, int64_t limit, struct arena *, struct buf *out);
 /* These print a warning if Redis differs, and the entity's public fields as the member `value`. */

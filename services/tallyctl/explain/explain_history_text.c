@@ -10,18 +10,12 @@
 
 /* ---- what changed -------------------------------------------------------- */
 
-static bool is_public(struct str field)
-{
-	return !str_starts(field, STR("_")) && !str_eq_c(field, "customer_key") &&
-	       !str_eq_c(field, "shard");
-}
-
 static struct str name_of(yyjson_val *key)
 {
 	return str_of(yyjson_get_str(key), yyjson_get_len(key));
 }
 
-/* Fields that only repeat the entity's key, such as an alert's name and labels, are hidden. */
+/* Hides private fields, and fields that only repeat the entity's key, such as an alert's name. */
 static bool is_displayed(yyjson_val *object, yyjson_val *key)
 {
 	struct str field = name_of(key);
@@ -29,16 +23,15 @@ static bool is_displayed(yyjson_val *object, yyjson_val *key)
 	              (str_eq_c(field, "alert_key") || str_eq_c(field, "name") ||
 	               str_eq_c(field, "labels"));
 
-	return is_public(field) && !in_key && !str_eq_c(field, "rota_id");
+	return !in_key && !str_starts(field, STR("_")) && !str_eq_c(field, "customer_key") &&
+	       !str_eq_c(field, "shard") && !str_eq_c(field, "rota_id");
 }
 
 /* An object's first member is its id. */
 static struct str id_of(yyjson_val *object, struct arena *arena)
 {
-	size_t index, count;
-	yyjson_val *key, *value;
-
-	yyjson_obj_foreach(object, index, count, key, value) return json_plain(value, arena);
+	FOR_EACH_MEMBER (key, value, object)
+		return json_plain(value, arena);
 	return str_of(NULL, 0);
 }
 
@@ -49,11 +42,9 @@ static bool is_list_of_objects(yyjson_val *value)
 
 static yyjson_val *member_with_id(yyjson_val *list, struct str id, struct arena *arena)
 {
-	size_t index, count;
-	yyjson_val *item;
-
-	yyjson_arr_foreach(list, index, count,
-	                   item) if (str_eq(id_of(item, arena), id)) return item;
+	FOR_EACH_ELEMENT (item, list)
+		if (str_eq(id_of(item, arena), id))
+			return item;
 	return NULL;
 }
 
@@ -74,11 +65,7 @@ static void compare_objects(struct history_record *r, struct str subject, yyjson
 static void compare_lists(struct history_record *r, struct str subject, struct str field,
                           yyjson_val *before, yyjson_val *after, struct arena *arena)
 {
-	size_t index, count;
-	yyjson_val *item;
-
-	yyjson_arr_foreach(after, index, count, item)
-	{
+	FOR_EACH_ELEMENT (item, after) {
 		struct str id = id_of(item, arena);
 		struct str part = subject.len ? arena_printf(arena, "%.*s %.*s", STR_ARG(subject),
 		                                             STR_ARG(id))
@@ -86,8 +73,7 @@ static void compare_lists(struct history_record *r, struct str subject, struct s
 
 		compare_objects(r, part, member_with_id(before, id, arena), item, arena);
 	}
-	yyjson_arr_foreach(before, index, count, item)
-	{
+	FOR_EACH_ELEMENT (item, before) {
 		struct str id = id_of(item, arena);
 
 		if (!member_with_id(after, id, arena))
@@ -110,28 +96,23 @@ static void compare_values(struct history_record *r, struct str subject, struct 
 static void compare_objects(struct history_record *r, struct str subject, yyjson_val *before,
                             yyjson_val *after, struct arena *arena)
 {
-	size_t index, count;
-	yyjson_val *key, *value;
-
-	yyjson_obj_foreach(after, index, count, key, value)
-	{
+	FOR_EACH_MEMBER (key, value, after) {
 		yyjson_val *was = yyjson_obj_getn(before, yyjson_get_str(key), yyjson_get_len(key));
 
 		if (is_displayed(after, key))
 			compare_values(r, subject, name_of(key), was, value, arena);
 	}
-	yyjson_obj_foreach(
-		before, index, count, key,
-		value) if (is_displayed(before, key) &&
-	                   !yyjson_obj_getn(after, yyjson_get_str(key), yyjson_get_len(key)))
-		compare_values(r, subject, name_of(key), value, NULL, arena);
+	FOR_EACH_MEMBER (key, value, before)
+		if (is_displayed(before, key) &&
+		    !yyjson_obj_getn(after, yyjson_get_str(key), yyjson_get_len(key)))
+			compare_values(r, subject, name_of(key), value, NULL, arena);
 }
 
 void history_compare(struct history_record *r, struct str before, struct str after,
                      struct arena *arena)
 {
-	yyjson_val *was = before.ptr ? yyjson_doc_get_root(json_parse(before, arena)) : NULL;
-	yyjson_val *is = after.ptr ? yyjson_doc_get_root(json_parse(after, arena)) : NULL;
+	yyjson_val *was = yyjson_doc_get_root(json_parse(before, arena));
+	yyjson_val *is = yyjson_doc_get_root(json_parse(after, arena));
 
 	compare_objects(r, STR(""), was, is, arena);
 }
@@ -140,17 +121,14 @@ void history_compare(struct history_record *r, struct str before, struct str aft
 
 static bool mentions(struct str data, struct str subject, struct arena *arena)
 {
-	yyjson_val *object = data.ptr ? yyjson_doc_get_root(json_parse(data, arena)) : NULL;
-	size_t index, count;
-	yyjson_val *key, *value;
+	yyjson_val *object = yyjson_doc_get_root(json_parse(data, arena));
 
-	if (!object)
-		return false;
-	yyjson_arr_foreach(object, index, count,
-	                   value) if (mentions(json_raw(value, arena), subject, arena)) return true;
-	yyjson_obj_foreach(object, index, count, key,
-	                   value) if (yyjson_is_str(value) &&
-	                              str_eq(json_plain(value, arena), subject)) return true;
+	FOR_EACH_ELEMENT (value, object)
+		if (mentions(json_raw(value, arena), subject, arena))
+			return true;
+	FOR_EACH_MEMBER (key, value, object)
+		if (yyjson_is_str(value) && str_eq(json_plain(value, arena), subject))
+			return true;
 	return false;
 }
 
@@ -161,7 +139,8 @@ static bool is_about(struct str part, struct str subject)
 	       (part.len == subject.len || part.ptr[subject.len] == ' ');
 }
 
-bool history_concerns(const struct history *h, const struct history_record *r, struct arena *arena)
+static bool history_concerns(const struct history *h, const struct history_record *r,
+                             struct arena *arena)
 {
 	if (!h->subject.ptr || mentions(r->data, h->subject, arena))
 		return true;
@@ -381,10 +360,8 @@ static void changes_text(const struct history *h, const struct history_record *r
 /* Prints a record's signals and their cause. */
 static void signals_text(const struct history_record *r, struct arena *arena, struct buf *out)
 {
-	yyjson_val *data = r->data.ptr ? yyjson_doc_get_root(json_parse(r->data, arena)) : NULL;
+	yyjson_val *data = yyjson_doc_get_root(json_parse(r->data, arena));
 	const struct history_record *cause = r->cause;
-	size_t index, count;
-	yyjson_val *item;
 
 	if (str_eq_c(r->type, "ruled"))
 		buf_put_lit(out, "    its rules were republished\n");
@@ -393,9 +370,8 @@ static void signals_text(const struct history_record *r, struct arena *arena, st
 	buf_put_lit(out, "    ");
 	if (!yyjson_is_arr(data))
 		signal_text(data, arena, out);
-	yyjson_arr_foreach(data, index, count, item)
-	{
-		buf_put(out, index ? STR("\n    ") : STR(""));
+	FOR_EACH_ELEMENT (item, data) {
+		buf_put(out, item == yyjson_arr_get_first(data) ? STR("") : STR("\n    "));
 		signal_text(item, arena, out);
 	}
 	if (cause && cause->id.ptr)
@@ -437,36 +413,31 @@ static void record_text(const struct history *h, const struct history_record *r,
 static void object_text(const struct history *h, yyjson_val *object, struct arena *arena,
                         struct buf *out)
 {
-	size_t index, count;
-	yyjson_val *key, *value;
 	struct str id = id_of(object, arena);
+	unsigned index = 0;
 
 	if (h->subject.ptr && !str_eq(id, h->subject))
 		return;
 	buf_printf(out, "  %.*s", STR_ARG(id));
-	yyjson_obj_foreach(object, index, count, key,
-	                   value) if (index > 0 && is_displayed(object, key) &&
-	                              !is_list_of_objects(value) &&
-	                              (h->subject.ptr || str_eq_c(name_of(key), "state") ||
-	                               !yyjson_obj_get(object, "state")))
-		buf_printf(out, "  %.*s %.*s", STR_ARG(name_of(key)),
-	                   STR_ARG(json_plain(value, arena)));
+	FOR_EACH_MEMBER (key, value, object)
+		if (index++ > 0 && is_displayed(object, key) && !is_list_of_objects(value) &&
+		    (h->subject.ptr || str_eq_c(name_of(key), "state") ||
+		     !yyjson_obj_get(object, "state")))
+			buf_printf(out, "  %.*s %.*s", STR_ARG(name_of(key)),
+			           STR_ARG(json_plain(value, arena)));
 	buf_put_char(out, '\n');
 }
 
 static void document_text(const struct history *h, struct arena *arena, struct buf *out)
 {
-	yyjson_val *document =
-		h->document.ptr ? yyjson_doc_get_root(json_parse(h->document, arena)) : NULL;
-	size_t index, count, n, items;
-	yyjson_val *key, *value, *item;
+	yyjson_val *document = yyjson_doc_get_root(json_parse(h->document, arena));
 
-	yyjson_obj_foreach(document, index, count, key, value)
-	{
+	FOR_EACH_MEMBER (key, value, document) {
 		if (!is_displayed(document, key))
 			continue;
 		if (is_list_of_objects(value)) {
-			yyjson_arr_foreach(value, n, items, item) object_text(h, item, arena, out);
+			FOR_EACH_ELEMENT (item, value)
+				object_text(h, item, arena, out);
 		} else if (!h->subject.ptr) {
 			buf_printf(out, "  %.*s %.*s\n", STR_ARG(name_of(key)),
 			           STR_ARG(json_plain(value, arena)));
@@ -474,7 +445,7 @@ static void document_text(const struct history *h, struct arena *arena, struct b
 	}
 }
 
-static int64_t count_records(const struct history *h, struct arena *arena)
+int64_t history_count(const struct history *h, struct arena *arena)
 {
 	int64_t count = 0;
 
@@ -485,7 +456,7 @@ static int64_t count_records(const struct history *h, struct arena *arena)
 
 void history_text(const struct history *h, int64_t limit, struct arena *arena, struct buf *out)
 {
-	int64_t count = count_records(h, arena), n = 0;
+	int64_t count = history_count(h, arena), n = 0;
 
 	buf_printf(out, "%.*s", STR_ARG(h->key));
 	if (h->subject.ptr)
@@ -578,20 +549,18 @@ static void put_record(const struct history *h, const struct history_record *r, 
 
 void history_value_json(const struct history *h, struct arena *arena, struct json *j)
 {
-	yyjson_val *document =
-		h->document.ptr ? yyjson_doc_get_root(json_parse(h->document, arena)) : NULL;
-	size_t index, count;
-	yyjson_val *key, *value;
+	yyjson_val *document = yyjson_doc_get_root(json_parse(h->document, arena));
 
 	json_put_open(j, "value", '{');
-	yyjson_obj_foreach(document, index, count, key, value) if (is_displayed(document, key))
-		json_put_encoded(j, yyjson_get_str(key), json_raw(value, arena));
+	FOR_EACH_MEMBER (key, value, document)
+		if (is_displayed(document, key))
+			json_put_encoded(j, yyjson_get_str(key), json_raw(value, arena));
 	json_close(j, '}');
 }
 
 void history_json(const struct history *h, int64_t limit, struct arena *arena, struct buf *out)
 {
-	int64_t count = count_records(h, arena), n = 0;
+	int64_t count = history_count(h, arena), n = 0;
 	struct json j = json_begin(out);
 
 	json_put_text(&j, "kind", "history");

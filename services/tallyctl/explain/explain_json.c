@@ -122,11 +122,10 @@ static void put_splits(struct json *j, const struct order *order)
 static void put_bonuses(struct json *j, const struct story *story, int64_t most,
                         struct arena *arena)
 {
-	int64_t n = 0;
-
-	json_put_i64(j, "bonus_count", story->bonus_count);
+	json_put_i64(j, "bonus_count", story->bonuses.count);
 	json_put_open(j, "bonuses", '[');
-	for (const struct told_bonus *b = story->bonuses; b && n < most; b = b->next, n++) {
+	FOR_EACH_N (const struct told_bonus, b, story->bonuses.items,
+	            MIN(story->bonuses.count, most)) {
 		struct explanation explanation = explanation_of_bonus(b->plan, &b->bonus, arena);
 
 		json_open(j, '{');

@@ -9,7 +9,6 @@
 #include <inttypes.h>
 
 #include "common/base/hash.h"
-#include "common/host/connection.h"
 #include "services/tallyctl/explain/explain.h"
 #include "services/tallyctl/explain/log_search.h"
 
@@ -19,15 +18,15 @@
 struct outlet {
 	struct outlet *next;
 	struct str payee_id;
-	int32_t credits_partition, partition;
-	struct log_span credits, messages;
+	int32_t credits_partition;
+	struct log_span credits;
+	struct key_log messages;
 };
 
 struct looking {
 	struct explain *explain;
 	const struct story *story;
 	struct told_commission *told;
-	const char *topic;
 	struct outlet *outlet;
 };
 
@@ -76,8 +75,8 @@ static void note_message(struct looking *l, const struct message *m,
 {
 	struct arena *arena = l->explain->session->memory;
 
-	told->message = arena_printf(arena, "%s/%" PRId32 "/%" PRId64, l->topic,
-	                             l->outlet->partition, m->offset);
+	told->message = arena_printf(arena, "%s/%" PRId32 "/%" PRId64, l->outlet->messages.topic,
+	                             l->outlet->messages.partition, m->offset);
 	told->source = arena_str(arena, header_text(m, STR("tw-src")));
 	told->differs = posted->plan_version != told->commission.plan_version ||
 	                (!told->commission.has_total_minor &&
@@ -117,54 +116,44 @@ static struct rc search(struct looking *l)
 	struct outlet *o = l->outlet;
 	struct log_search credits = { cluster, l->explain->commissions.topic, o->credits_partition,
 		                      credits_cause, l };
-	struct log_search messages = { cluster, l->topic, o->partition, message_cause, l };
-	int64_t next;
+	struct log_search messages = { cluster, o->messages.topic, o->messages.partition,
+		                       message_cause, l };
 
 	TRY(log_search_first(&credits, o->credits, l->told->decided_at, &o->credits.start));
-	TRY(log_search_first(&messages, o->messages, o->credits.start, &o->messages.start));
-	for (struct log_span look = o->messages; !l->told->message.ptr && look.start < look.end;
-	     look.start = look.end, look.end = o->messages.end) {
+	TRY(log_search_first(&messages, o->messages.span, o->credits.start,
+	                     &o->messages.span.start));
+	for (struct log_span look = o->messages.span;
+	     !l->told->message.ptr && look.start < look.end;
+	     look.start = look.end, look.end = o->messages.span.end) {
 		if (look.end - look.start > MESSAGES_A_LOOK)
 			look.end = look.start + MESSAGES_A_LOOK;
-		TRY(kafka_cluster_read_span(cluster, l->topic, o->partition, look, take_message, l,
-		                            &next));
+		TRY(explain_read(l->explain, messages.topic, messages.partition, look, take_message,
+		                 l));
 	}
 	return OK;
 }
 
 /* ---- outlets ------------------------------------------------------------------------- */
 
-/* From the time on; neither can be older than the event that caused it. */
-static struct rc span_since(struct explain *x, const char *topic, int32_t partitions,
-                            int32_t partition, int64_t since_ms, struct log_span *out)
-{
-	struct kafka_cluster *cluster = x->session->cluster;
-	struct log_span *spans =
-		arena_alloc(x->session->memory, (size_t)partitions * sizeof(*spans));
-
-	TRY(kafka_cluster_spans(cluster, topic, partitions, spans));
-	*out = spans[partition];
-	return kafka_cluster_offset_at(cluster, topic, partition, since_ms, &out->start);
-}
-
+/* Neither a credit nor a message can be older than the event that caused it. */
 static struct rc add_outlet(struct looking *l)
 {
 	struct explain *x = l->explain;
-	struct str payee_id = l->told->credit.payee_id;
+	const struct fleet *credits = &x->commissions;
 	int64_t since_ms = l->told->cause->broker_ms;
-	struct topic_state state;
-	struct outlet *o;
+	struct outlet *o = arena_zalloc(x->session->memory, sizeof(*o));
 
-	TRY(kafka_cluster_topic(x->session->cluster, l->topic, &state));
-	if (!state.exists)
+	o->payee_id = l->told->credit.payee_id;
+	TRY(explain_key_log(x, "commissions", o->payee_id, &o->messages));
+	if (!o->messages.exists)
 		return OK;
-	o = arena_zalloc(x->session->memory, sizeof(*o));
-	o->payee_id = payee_id;
-	o->partition = hash_partition(payee_id, state.partitions);
-	o->credits_partition = hash_partition(payee_id, x->commissions.partitions);
-	TRY(span_since(x, l->topic, state.partitions, o->partition, since_ms, &o->messages));
-	TRY(span_since(x, x->commissions.topic, x->commissions.partitions, o->credits_partition,
-	               since_ms, &o->credits));
+	TRY(kafka_cluster_offset_at(x->session->cluster, o->messages.topic, o->messages.partition,
+	                            since_ms, &o->messages.span.start));
+	o->credits_partition = hash_partition(o->payee_id, credits->partitions);
+	TRY(explain_span(x, credits->topic, credits->partitions, o->credits_partition,
+	                 &o->credits));
+	TRY(kafka_cluster_offset_at(x->session->cluster, credits->topic, o->credits_partition,
+	                            since_ms, &o->credits.start));
 	o->next = x->outlets;
 	l->outlet = x->outlets = o;
 	return OK;
@@ -173,13 +162,7 @@ static struct rc add_outlet(struct looking *l)
 struct rc story_find_message(struct explain *x, const struct story *story,
                              struct told_commission *told)
 {
-	struct looking l = {
-		.explain = x,
-		.story = story,
-		.told = told,
-		.topic = connection_topic(x->session->config, "commissions", x->session->memory),
-		.outlet = x->outlets,
-	};
+	struct looking l = { .explain = x, .story = story, .told = told, .outlet = x->outlets };
 
 	if (!told->cause || told->message.ptr)
 		return OK;

@@ -123,8 +123,6 @@ static const bool *cancelling_lines(const struct month *month, struct arena *are
 	struct cancelling pairs = { .arena = arena };
 	struct line line;
 
-	*count = 0;
-	table_init(&pairs.open);
 	for (unsigned i = 0; i < line_count(month); i++)
 		if (line_at(month, i, arena, &line) && line.corrects.ptr)
 			cancelling_note(&pairs,
@@ -132,8 +130,7 @@ static const bool *cancelling_lines(const struct month *month, struct arena *are
 			                                line.component_id, line.earned_period },
 			                5, line.amount_minor, &marks[i]);
 	table_release(&pairs.open);
-	for (unsigned i = 0; i < line_count(month); i++)
-		*count += marks[i];
+	*count = pairs.marked;
 	return marks;
 }
 

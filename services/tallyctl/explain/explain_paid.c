@@ -119,14 +119,8 @@ struct rc explain_bonus(struct explain *x, struct str id, struct str payee_month
 	struct buf *out = x->invocation->out;
 	struct explanation explanation;
 	struct bonus_posted bonus;
-	struct redis_value value;
 
-	*found = false;
-	TRY(redis_admin_value(x->session->redis, key, arena, &value));
-	for (unsigned i = 0; i + 1 < value.count; i += 2)
-		if (str_eq(value.items[i], id) &&
-		    record_from_text(&bonus_posted_type, value.items[i + 1], arena, &bonus))
-			*found = true;
+	TRY(explain_hash_record(x, key, id, &bonus_posted_type, &bonus, found));
 	if (!*found)
 		return OK;
 	TRY(reference_read(x->session, x->reference));

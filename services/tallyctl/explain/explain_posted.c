@@ -162,26 +162,24 @@ static struct rc read_commissions(struct explain *x, struct story *story)
 
 /* ---- bonuses ---- */
 
-static void use_bonus(struct explain *x, struct story *story, const struct bonus_posted *bonus)
+static void use_bonus(struct explain *x, struct story *story, const struct bonus_posted *posted)
 {
-	struct told_bonus **link = &story->bonuses;
+	struct told_bonus *replayed = FIND_BY(story->bonuses, bonus.bonus_id, posted->bonus_id);
+	struct told_bonus stored = { *posted,
+		                     explain_plan(x, posted->plan_id, posted->plan_version),
+		                     .stored = true };
 
-	while (*link && !str_eq((*link)->bonus.bonus_id, bonus->bonus_id))
-		link = &(*link)->next;
-	if (!*link) {
-		*link = arena_zalloc(x->session->memory, sizeof(**link));
-		story->bonus_count++;
-	}
-	(*link)->bonus = *bonus;
-	(*link)->plan = explain_plan(x, bonus->plan_id, bonus->plan_version);
-	(*link)->stored = true;
+	if (replayed)
+		*replayed = stored;
+	else
+		ARENA_APPEND(x->session->memory, story->bonuses, stored);
 }
 
 static struct rc read_bonuses(struct explain *x, struct story *story)
 {
-	struct told_bonus **link = &story->bonuses;
 	struct stored_postings found;
 	struct bonus_posted bonus;
+	unsigned kept = 0;
 
 	TRY(find_postings(x, story, true, &found));
 	for (unsigned i = 0; i < found.count; i++)
@@ -189,15 +187,10 @@ static struct rc read_bonuses(struct explain *x, struct story *story)
 		                     &bonus) &&
 		    bonus.has_total)
 			use_bonus(x, story, &bonus);
-	while (*link) {
-		if (found.complete && !bonus_is_known(*link)) {
-			*link = (*link)->next;
-			story->bonus_count--;
-		} else {
-			link = &(*link)->next;
-		}
-	}
-	story->last_bonus = link;
+	FOR_EACH (const struct told_bonus, b, story->bonuses)
+		if (!found.complete || bonus_is_known(b))
+			story->bonuses.items[kept++] = *b;
+	story->bonuses.count = kept;
 	return OK;
 }
 
@@ -224,7 +217,7 @@ void story_add_breakdown(struct explain *x, struct story *story)
 		if (commission_is_known(one))
 			posted_amounts_add(&posted, amount, arena);
 	}
-	for (const struct told_bonus *one = story->bonuses; one; one = one->next) {
+	FOR_EACH (const struct told_bonus, one, story->bonuses) {
 		const struct bonus_posted *b = &one->bonus;
 		struct posted_amount amount = { b->payee_id, b->component_id, b->amount_minor,
 			                        explanation_of_bonus(one->plan, b, arena) };

@@ -97,8 +97,7 @@ static void score_json(const struct scoring *s, struct buf *out)
 	json_put_str(&j, "key", s->key);
 	json_put_str(&j, "member", s->member);
 	json_name(&j, "value");
-	record_encode(&score_type, &s->score, out);
-	j.comma = true;
+	record_encode(&score_type, &s->score, json_value(&j));
 	json_name(&j, "scorecard");
 	if (s->card)
 		record_encode(&scorecard_defined_type, s->card, out);
@@ -114,7 +113,6 @@ struct rc explain_score(struct explain *x, struct str key, struct str member)
 	struct scoring s = { .key = key, .member = member };
 	struct str rest = str_from(key, key_prefix(KEY_SCORES).len);
 	struct arena *arena = x->session->memory;
-	struct redis_value held;
 	size_t colon = rest.len;
 	bool found = false;
 	int32_t next_day;
@@ -127,10 +125,7 @@ struct rc explain_score(struct explain *x, struct str key, struct str member)
 		               "tallyctl explain scores:SCORECARD_ID:PERIOD ID, with the id "
 		               "of a person, team or partner");
 	s.scorecard_id = str_of(rest.ptr, colon - 1);
-	TRY(redis_admin_value(x->session->redis, key, arena, &held));
-	for (unsigned i = 0; i + 1 < held.count && !found; i += 2)
-		found = str_eq(held.items[i], member) &&
-		        record_from_text(&score_type, held.items[i + 1], arena, &s.score);
+	TRY(explain_hash_record(x, key, member, &score_type, &s.score, &found));
 	if (!found)
 		return rc_fail(
 			RC_NOT_FOUND,

@@ -6,8 +6,6 @@
  * event paid two orders of a payee, both commissions got the same ID, and Redis kept the later one.
  * Their messages are close together in the topic, so only a short range is searched.
  */
-#include "common/base/hash.h"
-#include "common/host/connection.h"
 #include "services/lib/table/json_text.h"
 #include "services/tallyctl/explain/explain.h"
 
@@ -39,30 +37,19 @@ static void take_message(void *self, const struct message *m)
 struct rc story_find_namesake(struct explain *x, const struct story *story,
                               struct told_commission *item)
 {
-	const char *topic = connection_topic(x->session->config, "commissions", x->session->memory);
 	struct collision_search collision_search = { x, story, item };
-	struct topic_state state;
-	struct log_span *spans, look;
-	int32_t partition;
-	int64_t next;
+	struct key_log log;
+	int64_t at;
 
 	if (!item->cause || !item->old_id.ptr ||
 	    !str_eq(item->old_id, item->commission.commission_id))
 		return OK;
-	TRY(kafka_cluster_topic(x->session->cluster, topic, &state));
-	if (!state.exists)
+	TRY(explain_key_log(x, "commissions", item->credit.payee_id, &log));
+	if (!log.exists)
 		return OK;
-	spans = arena_alloc(x->session->memory, (size_t)state.partitions * sizeof(*spans));
-	partition = hash_partition(item->credit.payee_id, state.partitions);
-	TRY(kafka_cluster_spans(x->session->cluster, topic, state.partitions, spans));
-	TRY(kafka_cluster_offset_at(x->session->cluster, topic, partition, item->cause->broker_ms,
-	                            &look.start));
-	look.end = look.start + AROUND;
-	look.start -= AROUND;
-	look.start = MAX(look.start, spans[partition].start);
-	look.end = MIN(look.end, spans[partition].end);
-	if (look.start >= look.end)
-		return OK;
-	return kafka_cluster_read_span(x->session->cluster, topic, partition, look, take_message,
-	                               &collision_search, &next);
+	TRY(kafka_cluster_offset_at(x->session->cluster, log.topic, log.partition,
+	                            item->cause->broker_ms, &at));
+	log.span.start = MAX(log.span.start, at - AROUND);
+	log.span.end = MIN(log.span.end, at + AROUND);
+	return explain_read(x, log.topic, log.partition, log.span, take_message, &collision_search);
 }

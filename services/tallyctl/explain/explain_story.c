@@ -118,34 +118,11 @@ static struct told_event *note_event(struct telling *t, const struct message *m)
 	return event;
 }
 
-struct event_search {
-	const struct explain *explain;
-	int64_t offset;
-	const struct told_event *found;
-};
-
-static void match_event(void *self, const struct message *m)
-{
-	struct event_search *search = self;
-	struct message copy;
-
-	if (m->offset != search->offset)
-		return;
-	copy = message_copy(m, search->explain->session->memory);
-	search->found = decode_event(search->explain, &copy);
-}
-
 const struct told_event *explain_event_at(struct explain *x, struct str place)
 {
-	struct event_search search = { .explain = x };
-	int64_t partition, next;
+	struct message *m;
 
-	if (!place_parse(place, &x->orders, &partition, &search.offset) ||
-	    !rc_ok(kafka_cluster_read_span(x->session->cluster, x->orders.topic, (int32_t)partition,
-	                                   (struct log_span){ search.offset, search.offset + 1 },
-	                                   match_event, &search, &next)))
-		return NULL;
-	return search.found;
+	return rc_ok(explain_record_at(x, &x->orders, place, &m)) && m ? decode_event(x, m) : NULL;
 }
 
 /* Among the control records one is about the order. */
@@ -210,7 +187,6 @@ static void story_init(struct explain *x, struct str order_id, struct story *out
 		               .partition = hash_partition(order_id, x->orders.partitions) };
 	out->last_event = &out->events;
 	out->last_commission = &out->commissions;
-	out->last_bonus = &out->bonuses;
 }
 
 static struct rc read_reference(void *telling, struct reference_store *store)
@@ -220,18 +196,18 @@ static struct rc read_reference(void *telling, struct reference_store *store)
 	return reference_read(t->explain->session, store);
 }
 
-/* Folds orders, one record at a time. */
-static struct replay *fold_orders(struct explain *x, const struct replay_sink *sink)
+struct replay *explain_replay_new(struct explain *x, const struct fleet *fleet,
+                                  const struct replay_sink *sink)
 {
 	const struct config *config = x->session->config;
 	struct replay_options how = {
 		.topic_prefix = str_from_c(config->topic_prefix),
 		.group_prefix = str_from_c(config->group_prefix),
-		.partitions = x->orders.partitions,
+		.partitions = fleet->partitions,
 		.batch_records = 1,
 	};
 
-	return replay_new(x->orders.worker, &how, x->reference, sink);
+	return replay_new(fleet->worker, &how, x->reference, sink);
 }
 
 struct rc explain_beginning(struct explain *x, const struct fleet *fleet, int32_t partition,
@@ -293,16 +269,14 @@ static void keep_order(struct telling *t)
 static struct rc tell(struct telling *t, const struct cursor_metadata *first,
                       const struct finding *found)
 {
-	struct explain *x = t->explain;
 	struct story *story = t->story;
-	int64_t next;
 
 	replay_begin(t->orders, story->partition, first);
 	for (unsigned i = 0; found && i < found->count; i++)
 		take_record(t, &found->records[i]);
-	if (!found && story->log.end > story->log.start)
-		TRY(kafka_cluster_read_span(x->session->cluster, story->topic, story->partition,
-		                            story->log, take_record, t, &next));
+	if (!found)
+		TRY(explain_read(t->explain, story->topic, story->partition, story->log,
+		                 take_record, t));
 	TRY(t->failed);
 	TRY(t->earned.failed);
 	keep_order(t);
@@ -324,7 +298,7 @@ static struct rc read_story(struct explain *x, struct str order_id,
 
 	story_init(x, order_id, out);
 	out->log = log;
-	t.orders = fold_orders(x, &of_orders);
+	t.orders = explain_replay_new(x, &x->orders, &of_orders);
 	earned_init(&t.earned, x, out);
 	rc = tell(&t, first, found);
 	replay_free(t.orders);
@@ -339,16 +313,14 @@ static struct rc read_found(struct explain *x, const struct cursor_metadata *fir
 {
 	struct finding *found = arena_alloc(x->session->memory, sizeof(*found));
 	struct cursor_metadata newest = *first;
+	bool possible;
 
 	*closes = false;
-	TRY(finding_begin(x, story, story->log, found, closes));
-	if (!*closes)
+	TRY(finding_begin(x, story, found, &possible));
+	if (!possible)
 		return OK;
 	newest.first_pin = reference_store_newest_end(x->reference);
-	newest.first_logic = first->logic;
-	if (newest.first_logic > found->max_logic)
-		newest.first_logic = found->max_logic;
-	*closes = false;
+	newest.first_logic = MIN(first->logic, found->max_logic);
 	for (size_t i = 0; !*closes && i < sizeof(looks) / sizeof(looks[0]); i++) {
 		TRY(finding_look(found, looks[i]));
 		TRY(read_story(x, found->order_id, &newest, found, story));
@@ -360,16 +332,13 @@ static struct rc read_found(struct explain *x, const struct cursor_metadata *fir
 
 struct rc story_read(struct explain *x, struct str order_id, struct story *out)
 {
-	struct log_span *spans =
-		arena_alloc(x->session->memory, (size_t)x->orders.partitions * sizeof(*spans));
 	struct cursor_metadata first;
 	bool closes = false;
 
 	TRY(reference_read(x->session, x->reference));
 	story_init(x, order_id, out);
 	TRY(explain_beginning(x, &x->orders, out->partition, &first));
-	TRY(kafka_cluster_spans(x->session->cluster, x->orders.topic, x->orders.partitions, spans));
-	out->log = spans[out->partition];
+	TRY(explain_span(x, x->orders.topic, x->orders.partitions, out->partition, &out->log));
 	if (!x->whole)
 		TRY(read_found(x, &first, out, &closes));
 	if (closes)

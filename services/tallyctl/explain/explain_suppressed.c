@@ -13,7 +13,6 @@ struct answers {
 	struct str customer_key, contact_id;
 	struct str campaign_id; /* of the latest answer; absent: there is none */
 	struct arena *memory;
-	struct arena scratch; /* of one message */
 };
 
 static void take_answer(void *self, const struct message *m)
@@ -22,13 +21,13 @@ static void take_answer(void *self, const struct message *m)
 	const struct contact_suppressed *answer;
 	struct envelope envelope;
 	struct fault fault;
+	SCOPED_ARENA(scratch, 1U << 14);
 
 	if (!m->key.ptr || !str_eq(m->key, a->customer_key))
 		return;
-	arena_clear(&a->scratch);
-	if (!envelope_decode(m, STR(""), 0, &a->scratch, &envelope, &fault) ||
+	if (!envelope_decode(m, STR(""), 0, &scratch, &envelope, &fault) ||
 	    !str_eq_c(envelope.event.type, contact_suppressed_type.name) ||
-	    !envelope_data(&envelope, &contact_suppressed_type, &a->scratch, &fault))
+	    !envelope_data(&envelope, &contact_suppressed_type, &scratch, &fault))
 		return;
 	answer = envelope.event.data;
 	if (str_eq(answer->contact_id, a->contact_id))
@@ -56,19 +55,11 @@ struct rc explain_suppressed_contact(struct explain *x, struct str customer_key,
 	struct answers answers = { .customer_key = customer_key,
 		                   .contact_id = contact_id,
 		                   .memory = x->session->memory };
-	struct rc rc;
 
-	arena_init(&answers.scratch, 1U << 14);
-	rc = read_answers(x, &answers);
-	arena_release(&answers.scratch);
-	if (!rc_ok(rc))
-		return rc;
+	TRY(read_answers(x, &answers));
 	if (!answers.campaign_id.ptr)
 		return rc_fail(RC_NOT_FOUND, "customer %.*s has no contact %.*s",
 		               STR_ARG(customer_key), STR_ARG(contact_id));
-	return explain_history(
-		x,
-		arena_join(x->session->memory,
-	                   (struct str[]){ key_prefix(KEY_CAMPAIGN), answers.campaign_id }, 2),
-		contact_id);
+	return explain_history(x, key_with_id(KEY_CAMPAIGN, answers.campaign_id, answers.memory),
+	                       contact_id);
 }

@@ -331,9 +331,8 @@ static void event_text(const struct story *story, const struct told_event *e, st
 static unsigned mark_cancelling(const struct story *story, struct arena *arena, bool *marks)
 {
 	struct cancelling pairs = { .arena = arena };
-	unsigned n = 0, count = 0;
+	unsigned n = 0;
 
-	table_init(&pairs.open);
 	for (const struct told_commission *c = story->commissions; c; c = c->next, n++)
 		if (c->credit.has_corrected_day && commission_is_known(c))
 			cancelling_note(&pairs,
@@ -343,9 +342,7 @@ static unsigned mark_cancelling(const struct story *story, struct arena *arena, 
 			                                c->commission.earned_period },
 			                6, c->commission.amount_minor, &marks[n]);
 	table_release(&pairs.open);
-	for (unsigned i = 0; i < n; i++)
-		count += marks[i];
-	return count;
+	return pairs.marked;
 }
 
 void story_text(const struct story *story, int64_t most, struct arena *arena, struct buf *out)
@@ -379,13 +376,13 @@ void story_text(const struct story *story, int64_t most, struct arena *arena, st
 	if (story->commission_count - cancelled > most)
 		buf_printf(out, "\n... %" PRId64 " more commissions\n",
 		           story->commission_count - cancelled - most);
-	if (story->bonus_count)
+	if (story->bonuses.count)
 		buf_put_char(out, '\n');
-	n = 0;
-	for (const struct told_bonus *b = story->bonuses; b && n < most; b = b->next, n++)
+	FOR_EACH_N (const struct told_bonus, b, story->bonuses.items,
+	            MIN(story->bonuses.count, most))
 		bonus_text(b, arena, out);
-	if (story->bonus_count > most)
-		buf_printf(out, "... %" PRId64 " more\n", story->bonus_count - most);
+	if (story->bonuses.count > most)
+		buf_printf(out, "... %" PRId64 " more\n", story->bonuses.count - most);
 }
 
 void reading_text(const struct story *story, struct buf *out)
