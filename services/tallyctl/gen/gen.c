@@ -100,6 +100,7 @@ struct setting {
 	int32_t first_day;
 	int64_t until_ms; /* since the first business day began */
 	const char *out;
+	struct arena *memory;
 };
 
 /* at_ms: since the first business day began. */
@@ -181,10 +182,9 @@ static struct rc file_trouble(const char *path)
 	return rc_fail(RC_IO, "%s: %s", path, strerror(errno));
 }
 
-static struct rc write_file(struct invocation *invocation, const struct setting *s,
-                            const char *ending, const struct buf *text)
+static struct rc write_file(const struct setting *s, const char *ending, const struct buf *text)
 {
-	const char *path = arena_printf(invocation->memory, "%s%s", s->out, ending).ptr;
+	const char *path = arena_printf(s->memory, "%s%s", s->out, ending).ptr;
 	FILE *file = fopen(path, "we");
 	size_t written;
 
@@ -196,10 +196,10 @@ static struct rc write_file(struct invocation *invocation, const struct setting 
 	return OK;
 }
 
-static struct rc write_events(struct invocation *invocation, const struct setting *s,
-                              const char *ending, const struct gen_stream *stream)
+static struct rc write_events(const struct setting *s, const char *ending,
+                              const struct gen_stream *stream)
 {
-	const char *path = arena_printf(invocation->memory, "%s%s", s->out, ending).ptr;
+	const char *path = arena_printf(s->memory, "%s%s", s->out, ending).ptr;
 	FILE *file = fopen(path, "we");
 	bool good = true;
 
@@ -215,65 +215,60 @@ static struct rc write_events(struct invocation *invocation, const struct settin
 	return OK;
 }
 
-static struct rc write_books(struct invocation *invocation, const struct setting *s,
-                             const struct gen *g, const char *ending, enum gen_family family)
+static struct rc write_books(const struct setting *s, const struct gen *g, const char *ending,
+                             enum gen_family family)
 {
 	SCOPED_BUF(text);
 
 	gen_books_write(g->books, family, &text);
-	return write_file(invocation, s, ending, &text);
+	return write_file(s, ending, &text);
 }
 
-static struct rc write_company(struct invocation *invocation, const struct setting *s,
-                               const struct gen *g)
+static struct rc write_company(const struct setting *s, const struct gen *g)
 {
 	SCOPED_BUF(text);
 
 	gen_company_write(g->company, &text);
-	return write_file(invocation, s, ".reference.json", &text);
+	return write_file(s, ".reference.json", &text);
 }
 
 /* With chance of their own: they change no byte of the other files. */
-static struct rc write_balances(struct invocation *invocation, const struct setting *s,
-                                const struct gen *g)
+static struct rc write_balances(const struct setting *s, const struct gen *g)
 {
 	struct draw draw = { (uint64_t)s->seed };
-	struct gen_notes notes = { .refused = 0 };
+	struct gen_notes notes = { .lines.arena = s->memory };
 	struct gen_stream stream;
-	struct buf records;
+	struct buf records = { .arena = s->memory };
 	struct rc rc;
 
-	buf_init(&notes.lines, invocation->memory);
-	buf_init(&records, invocation->memory);
 	gen_stream_init(&stream, g->books, &notes, &draw, 0);
 	stream.until_ms = s->until_ms;
 	stream.ids = g->stream->ids > g->leads->ids ? g->stream->ids : g->leads->ids;
 	gen_balances(g->company, &stream, (unsigned)s->balances);
 	gen_balances_reference(g->company, &records);
-	rc = write_events(invocation, s, ".balances", &stream);
+	rc = write_events(s, ".balances", &stream);
 	gen_stream_release(&stream);
 	TRY(rc);
-	TRY(write_file(invocation, s, ".balances.reference.json", &records));
-	return write_file(invocation, s, ".balances.expected.tsv", &notes.lines);
+	TRY(write_file(s, ".balances.reference.json", &records));
+	return write_file(s, ".balances.expected.tsv", &notes.lines);
 }
 
-static struct rc write_all(struct invocation *invocation, const struct setting *s,
-                           const struct gen *g)
+static struct rc write_all(const struct setting *s, const struct gen *g)
 {
-	TRY(write_company(invocation, s, g));
-	TRY(write_books(invocation, s, g, ".expected.tsv", GEN_OF_ORDERS));
+	TRY(write_company(s, g));
+	TRY(write_books(s, g, ".expected.tsv", GEN_OF_ORDERS));
 	if (s->leads) {
-		TRY(write_books(invocation, s, g, ".leads.expected.tsv", GEN_OF_LEADS));
-		TRY(write_events(invocation, s, ".leads", g->leads));
+		TRY(write_books(s, g, ".leads.expected.tsv", GEN_OF_LEADS));
+		TRY(write_events(s, ".leads", g->leads));
 	}
 	if (s->contacts) {
-		TRY(write_books(invocation, s, g, ".campaigns.expected.tsv", GEN_OF_CAMPAIGNS));
-		TRY(write_events(invocation, s, ".campaigns", g->campaigns));
-		TRY(write_events(invocation, s, ".reports", g->reports));
+		TRY(write_books(s, g, ".campaigns.expected.tsv", GEN_OF_CAMPAIGNS));
+		TRY(write_events(s, ".campaigns", g->campaigns));
+		TRY(write_events(s, ".reports", g->reports));
 	}
 	if (s->balances)
-		TRY(write_balances(invocation, s, g));
-	return write_events(invocation, s, "", g->stream);
+		TRY(write_balances(s, g));
+	return write_events(s, "", g->stream);
 }
 
 /* ---- the command ---------------------------------------------------------------- */
@@ -376,7 +371,7 @@ static struct rc check_times(const struct setting *s, int64_t last_at_ms)
 struct rc command_gen(struct invocation *invocation)
 {
 	static struct gen_company company; /* large */
-	struct setting setting = { .orders = 0 };
+	struct setting setting = { .memory = invocation->memory };
 	struct gen_books books;
 	struct gen_stream stream, leads, campaigns, reports;
 	struct draw draw;
@@ -387,10 +382,9 @@ struct rc command_gen(struct invocation *invocation)
 		         .campaigns = &campaigns,
 		         .reports = &reports,
 		         .draw = &draw };
-	struct rc rc = read_setting(invocation, &setting);
+	struct rc rc;
 
-	if (!rc_ok(rc))
-		return rc;
+	TRY(read_setting(invocation, &setting));
 	draw.state = (uint64_t)setting.seed;
 	g.faults_per_mille = (unsigned)setting.faults;
 	gen_books_init(&books, setting.first_day, (unsigned)setting.days + TAIL_DAYS);
@@ -405,7 +399,7 @@ struct rc command_gen(struct invocation *invocation)
 	make(&g, &setting);
 	rc = check_times(&setting, stream.last_ms > leads.last_ms ? stream.last_ms : leads.last_ms);
 	if (rc_ok(rc))
-		rc = write_all(invocation, &setting, &g);
+		rc = write_all(&setting, &g);
 	if (rc_ok(rc))
 		say(invocation, &setting, &g);
 	gen_stream_release(&stream);

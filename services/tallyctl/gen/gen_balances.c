@@ -19,7 +19,7 @@
 #define CREDIT_DAYS 15
 #define ANSWERS_EVERY 4 /* every fourth customer answers a survey */
 
-enum { SOFA = 0, BED = 1, MATTRESS = 2, LAMP = 7 }; /* indexes for gen_product() */
+enum { SOFA = 0, BED = 1, MATTRESS = 2, LAMP = 7 }; /* indexes for gen_products[].id */
 enum { NEW_CUSTOMERS, REPEAT_ORDERS, ANSWERS, MARKS, FIGURES };
 
 /* The sales region of each dealer. */
@@ -65,9 +65,8 @@ static struct period_name period_name(const struct balance_scenario *w, enum per
 static void send_keyed(struct balance_scenario *w, const char *type, const char *name,
                        const char *key, int64_t at_ms, struct str rest)
 {
-	gen_once(
-		w->stream, at_ms, key,
-		gen_keyed_event(w->stream, type, name, key, at_ms, gen_stream_id(w->stream), rest));
+	gen_once(w->stream, at_ms, key,
+	         gen_keyed_event(w->stream, type, name, key, at_ms, NULL, rest));
 }
 
 /* Sends an order and returns its ID. `rest` is further JSON fields, ending with a comma. */
@@ -81,7 +80,7 @@ static const char *order(struct balance_scenario *w, int64_t at_ms, int64_t amou
 	                    "%.*s\"splits\":[{\"payee_id\":\"%s\",\"weight\":1}],"
 	                    "\"amount\":%" PRId64 ",\"currency\":\"CNY\"",
 	                    STR_ARG(rest), payee_id, amount);
-	gen_once(s, at_ms, id, gen_event(s, "order.created", id, at_ms, gen_stream_id(s), rest));
+	send_keyed(w, "order.created", "order_id", id, at_ms, rest);
 	return id;
 }
 
@@ -92,8 +91,7 @@ static void pay(struct balance_scenario *w, const char *id, int64_t at_ms, int64
 		&s->scratch, "\"payment_id\":\"%s-1\",\"amount\":%" PRId64 ",\"currency\":\"CNY\"",
 		id, amount);
 
-	gen_once(s, at_ms, id,
-	         gen_event(s, "payment.collected", id, at_ms, gen_stream_id(s), rest));
+	send_keyed(w, "payment.collected", "order_id", id, at_ms, rest);
 }
 
 /* ---- customers -------------------------------------------------------------------- */
@@ -114,8 +112,8 @@ static void sell(struct balance_scenario *w, const struct sale *sale, bool is_fi
 	                               "\"stock_location_id\":\"" WAREHOUSE
 	                               "\",\"lines\":[{\"product_id\":\"%s\",\"quantity\":%" PRId64
 	                               ",\"unit_price\":%" PRId64 "}],",
-	                               sale->customer, sale->channel, gen_product(sale->product),
-	                               sale->quantity, sale->price);
+	                               sale->customer, sale->channel,
+	                               gen_products[sale->product].id, sale->quantity, sale->price);
 
 	pay(w, order(w, sale->at_ms, amount, rest), sale->at_ms, amount);
 	w->taken[sale->product] += sale->quantity;
@@ -153,8 +151,8 @@ static void sell_all(struct balance_scenario *w, unsigned count)
 
 		sale.customer = is_first ? customers++ : draw_below(draw, customers);
 		sale.quantity = draw_between(draw, 1, 3);
-		sale.price = gen_product_price(sale.product);
-		sale.channel = gen_channel(draw_below(draw, GEN_CHANNELS - 1));
+		sale.price = gen_products[sale.product].price;
+		sale.channel = gen_channels[draw_below(draw, GEN_CHANNELS - 1)].id;
 		sell(w, &sale, is_first);
 		if (is_first && sale.customer % ANSWERS_EVERY == 0)
 			answer_survey(w, &sale);
@@ -162,10 +160,10 @@ static void sell_all(struct balance_scenario *w, unsigned count)
 	}
 	sell(w,
 	     &(struct sale){ LAMP, customers, w->stream->until_ms, 1,
-	                     gen_product_price(LAMP) * CHEAP_PERCENT / 100, "tmall" },
+	                     gen_products[LAMP].price * CHEAP_PERCENT / 100, "tmall" },
 	     true);
-	buf_printf(w->books, "alert\tprice_floor/channel/tmall/%s/%s\twarning\n", gen_product(LAMP),
-	           week.text);
+	buf_printf(w->books, "alert\tprice_floor/channel/tmall/%s/%s\twarning\n",
+	           gen_products[LAMP].id, week.text);
 }
 
 static void expect_aggregates(const struct balance_scenario *w)
@@ -192,7 +190,7 @@ static void send_stock(struct balance_scenario *w, const char *type, unsigned pr
 	struct arena *scratch = &w->stream->scratch;
 
 	send_keyed(w, type, "balance_id",
-	           arena_printf(scratch, "product:%s", gen_product(product)).ptr, at_ms,
+	           arena_printf(scratch, "product:%s", gen_products[product].id).ptr, at_ms,
 	           arena_printf(scratch, "\"location_id\":\"" WAREHOUSE "\",\"amount\":%" PRId64,
 	                        amount));
 }
@@ -204,7 +202,7 @@ static void count_stock(struct balance_scenario *w, unsigned product)
 	int64_t days = product == SOFA ? 0 : product == BED ? 5 : 2 * REORDER_DAYS + 3 * product;
 	int64_t demand = w->demand[product];
 	int64_t left = (days * demand + DEMAND_DAYS - 1) / DEMAND_DAYS;
-	const char *id = gen_product(product);
+	const char *id = gen_products[product].id;
 
 	send_stock(w, "balance.counted", product, days_ago(w, GEN_BALANCE_DAYS, 18),
 	           w->taken[product] + left);
@@ -228,7 +226,7 @@ static void count_stock(struct balance_scenario *w, unsigned product)
 static int64_t make_deal(struct balance_scenario *w, const struct deal *deal)
 {
 	struct period_name week = period_name(w, PERIOD_WEEK, 0);
-	const char *dealer = gen_partner(deal->dealer);
+	const char *dealer = gen_partners[deal->dealer].id;
 	const char *id =
 		order(w, days_ago(w, deal->days_ago, 10), deal->amount,
 	              arena_printf(&w->stream->scratch,
@@ -248,7 +246,7 @@ static int64_t make_deal(struct balance_scenario *w, const struct deal *deal)
 
 static void generate_account(struct balance_scenario *w, unsigned dealer)
 {
-	const char *id = gen_partner(dealer);
+	const char *id = gen_partners[dealer].id;
 	int64_t owed = 0;
 
 	send_keyed(w, "balance.counted", "balance_id",
@@ -305,15 +303,15 @@ void gen_balances_reference(const struct gen_company *company, struct buf *out)
 		           "{\"kind\": \"product\", \"product_id\": \"%s\", \"name\": \"%s\", "
 		           "\"reorder_days\": %d, \"floors\": [{\"channel_id\": \"live\", "
 		           "\"floor\": %" PRId64 "}, {\"floor\": %" PRId64 "}]},\n",
-		           gen_product(i), gen_product_name(i), REORDER_DAYS,
-		           gen_product_price(i) * LIVE_FLOOR_PERCENT / 100,
-		           gen_product_price(i) * FLOOR_PERCENT / 100);
+		           gen_products[i].id, gen_products[i].name, REORDER_DAYS,
+		           gen_products[i].price * LIVE_FLOOR_PERCENT / 100,
+		           gen_products[i].price * FLOOR_PERCENT / 100);
 	for (unsigned i = 0; i < GEN_PARTNERS; i++)
 		buf_printf(out,
 		           "{\"kind\": \"partner\", \"partner_id\": \"%s\", \"name\": \"%s\", "
 		           "\"region_ids\": [\"%s\"], \"credit_limit\": %" PRId64
 		           ", \"credit_days\": %d},\n",
-		           gen_partner(i), gen_partner_name(i), regions[i], CREDIT_LIMIT,
+		           gen_partners[i].id, gen_partners[i].name, regions[i], CREDIT_LIMIT,
 		           CREDIT_DAYS);
 	buf_put(out, str_of(fixed, sizeof(fixed) - 1));
 }

@@ -25,9 +25,6 @@ void gen_books_init(struct gen_books *b, int32_t first_day, unsigned days)
 {
 	*b = (struct gen_books){ .first_day = first_day, .days = days };
 	arena_init(&b->memory, 1 << 20);
-	buf_init(&b->orders.lines, NULL);
-	buf_init(&b->leads.lines, NULL);
-	buf_init(&b->campaigns.lines, NULL);
 }
 
 void gen_books_release(struct gen_books *b)

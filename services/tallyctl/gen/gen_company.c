@@ -8,77 +8,70 @@
 #define MOVING_TEAM 5 /* from its city to MOVING_TO */
 #define MOVING_TO 1
 
-struct named {
-	const char *id, *name;
-	unsigned parent;
+const struct gen_item gen_regions[GEN_REGIONS] = {
+	{ .id = "east", .name = "\u534e\u4e1c\u5927\u533a" },
+	{ .id = "south", .name = "\u534e\u5357\u5927\u533a" },
+	{ .id = "north", .name = "\u534e\u5317\u5927\u533a" },
 };
 
-static const struct named regions[GEN_REGIONS] = {
-	{ "east", "\u534e\u4e1c\u5927\u533a", 0 },
-	{ "south", "\u534e\u5357\u5927\u533a", 0 },
-	{ "north", "\u534e\u5317\u5927\u533a", 0 },
+static const struct gen_item cities[GEN_CITIES] = {
+	{ "shanghai", "\u4e0a\u6d77", .parent = 0 }, { "hangzhou", "\u676d\u5dde", .parent = 0 },
+	{ "nanjing", "\u5357\u4eac", .parent = 0 },  { "guangzhou", "\u5e7f\u5dde", .parent = 1 },
+	{ "shenzhen", "\u6df1\u5733", .parent = 1 }, { "beijing", "\u5317\u4eac", .parent = 2 },
+	{ "tianjin", "\u5929\u6d25", .parent = 2 },
 };
 
-static const struct named cities[GEN_CITIES] = {
-	{ "shanghai", "\u4e0a\u6d77", 0 }, { "hangzhou", "\u676d\u5dde", 0 },
-	{ "nanjing", "\u5357\u4eac", 0 },  { "guangzhou", "\u5e7f\u5dde", 1 },
-	{ "shenzhen", "\u6df1\u5733", 1 }, { "beijing", "\u5317\u4eac", 2 },
-	{ "tianjin", "\u5929\u6d25", 2 },
+static const struct gen_item teams[GEN_TEAMS] = {
+	{ "shanghai-1", "\u4e0a\u6d77\u4e00\u7ec4", .parent = 0 },
+	{ "shanghai-2", "\u4e0a\u6d77\u4e8c\u7ec4", .parent = 0 },
+	{ "shanghai-3", "\u4e0a\u6d77\u6e20\u9053\u7ec4", .parent = 0 },
+	{ "hangzhou-1", "\u676d\u5dde\u4e00\u7ec4", .parent = 1 },
+	{ "hangzhou-2", "\u676d\u5dde\u6e20\u9053\u7ec4", .parent = 1 },
+	{ "nanjing-1", "\u5357\u4eac\u4e00\u7ec4", .parent = 2 },
+	{ "guangzhou-1", "\u5e7f\u5dde\u4e00\u7ec4", .parent = 3 },
+	{ "guangzhou-2", "\u5e7f\u5dde\u6e20\u9053\u7ec4", .parent = 3 },
+	{ "shenzhen-1", "\u6df1\u5733\u4e00\u7ec4", .parent = 4 },
+	{ "beijing-1", "\u5317\u4eac\u4e00\u7ec4", .parent = 5 },
+	{ "beijing-2", "\u5317\u4eac\u6e20\u9053\u7ec4", .parent = 5 },
+	{ "tianjin-1", "\u5929\u6d25\u4e00\u7ec4", .parent = 6 },
 };
 
-static const struct named teams[GEN_TEAMS] = {
-	{ "shanghai-1", "\u4e0a\u6d77\u4e00\u7ec4", 0 },
-	{ "shanghai-2", "\u4e0a\u6d77\u4e8c\u7ec4", 0 },
-	{ "shanghai-3", "\u4e0a\u6d77\u6e20\u9053\u7ec4", 0 },
-	{ "hangzhou-1", "\u676d\u5dde\u4e00\u7ec4", 1 },
-	{ "hangzhou-2", "\u676d\u5dde\u6e20\u9053\u7ec4", 1 },
-	{ "nanjing-1", "\u5357\u4eac\u4e00\u7ec4", 2 },
-	{ "guangzhou-1", "\u5e7f\u5dde\u4e00\u7ec4", 3 },
-	{ "guangzhou-2", "\u5e7f\u5dde\u6e20\u9053\u7ec4", 3 },
-	{ "shenzhen-1", "\u6df1\u5733\u4e00\u7ec4", 4 },
-	{ "beijing-1", "\u5317\u4eac\u4e00\u7ec4", 5 },
-	{ "beijing-2", "\u5317\u4eac\u6e20\u9053\u7ec4", 5 },
-	{ "tianjin-1", "\u5929\u6d25\u4e00\u7ec4", 6 },
+const struct gen_item gen_channels[GEN_CHANNELS] = {
+	{ .id = "store", .name = "\u76f4\u8425\u95e8\u5e97" },
+	{ .id = "tmall", .name = "\u5929\u732b\u65d7\u8230\u5e97" },
+	{ .id = "jd", .name = "\u4eac\u4e1c\u81ea\u8425" },
+	{ .id = "live", .name = "\u6296\u97f3\u76f4\u64ad" },
+	{ .id = "dealer", .name = "\u7ecf\u9500\u5546" },
 };
 
-static const struct named channels[GEN_CHANNELS] = {
-	{ "store", "\u76f4\u8425\u95e8\u5e97", 0 },
-	{ "tmall", "\u5929\u732b\u65d7\u8230\u5e97", 0 },
-	{ "jd", "\u4eac\u4e1c\u81ea\u8425", 0 },
-	{ "live", "\u6296\u97f3\u76f4\u64ad", 0 },
-	{ "dealer", "\u7ecf\u9500\u5546", 0 },
+const struct gen_item gen_partners[GEN_PARTNERS] = {
+	{ .id = "dealer-suzhou", .name = "\u82cf\u5dde\u5b8f\u56fe\u7ecf\u9500" },
+	{ .id = "dealer-foshan", .name = "\u4f5b\u5c71\u987a\u8fbe\u7ecf\u9500" },
+	{ .id = "dealer-shijiazhuang", .name = "\u77f3\u5bb6\u5e84\u5e7f\u6e90\u7ecf\u9500" },
 };
 
-static const struct named partners[GEN_PARTNERS] = {
-	{ "dealer-suzhou", "\u82cf\u5dde\u5b8f\u56fe\u7ecf\u9500", 0 },
-	{ "dealer-foshan", "\u4f5b\u5c71\u987a\u8fbe\u7ecf\u9500", 0 },
-	{ "dealer-shijiazhuang", "\u77f3\u5bb6\u5e84\u5e7f\u6e90\u7ecf\u9500", 0 },
+static const struct gen_item projects[GEN_PROJECTS] = {
+	{ .id = "spring", .name = "\u6625\u5b63\u7115\u65b0" },
+	{ .id = "wedding", .name = "\u5a5a\u623f\u6574\u88c5" },
+	{ .id = "office", .name = "\u529e\u516c\u7a7a\u95f4" },
 };
 
-static const struct named projects[GEN_PROJECTS] = {
-	{ "spring", "\u6625\u5b63\u7115\u65b0", 0 },
-	{ "wedding", "\u5a5a\u623f\u6574\u88c5", 0 },
-	{ "office", "\u529e\u516c\u7a7a\u95f4", 0 },
-};
+const struct gen_item gen_campaigns[GEN_CAMPAIGNS] = { { .id = "spring-sale" },
+	                                               { .id = "wedding-fair" } };
 
-static const char *const campaigns[GEN_CAMPAIGNS] = { "spring-sale", "wedding-fair" };
-
-static const struct product {
-	const char *id, *name;
-	int64_t price;
-} products[GEN_PRODUCTS] = {
-	{ "sofa", "\u4e91\u6735\u6c99\u53d1", 459900 },
-	{ "bed", "\u9759\u7720\u5e8a", 389900 },
-	{ "mattress", "\u4e73\u80f6\u5e8a\u57ab", 269900 },
-	{ "table", "\u5ca9\u677f\u9910\u684c", 319900 },
-	{ "chair", "\u4eba\u4f53\u5de5\u5b66\u6905", 89900 },
-	{ "desk", "\u5347\u964d\u4e66\u684c", 199900 },
-	{ "wardrobe", "\u5b9a\u5236\u8863\u67dc", 1289900 },
-	{ "lamp", "\u62a4\u773c\u843d\u5730\u706f", 45900 },
-	{ "carpet", "\u7f8a\u6bdb\u5730\u6bef", 129900 },
-	{ "curtain", "\u906e\u5149\u7a97\u5e18", 68800 },
-	{ "shelf", "\u5b9e\u6728\u4e66\u67b6", 99900 },
-	{ "cabinet", "\u7384\u5173\u67dc", 179900 },
+const struct gen_item gen_products[GEN_PRODUCTS] = {
+	{ "sofa", "\u4e91\u6735\u6c99\u53d1", .price = 459900 },
+	{ "bed", "\u9759\u7720\u5e8a", .price = 389900 },
+	{ "mattress", "\u4e73\u80f6\u5e8a\u57ab", .price = 269900 },
+	{ "table", "\u5ca9\u677f\u9910\u684c", .price = 319900 },
+	{ "chair", "\u4eba\u4f53\u5de5\u5b66\u6905", .price = 89900 },
+	{ "desk", "\u5347\u964d\u4e66\u684c", .price = 199900 },
+	{ "wardrobe", "\u5b9a\u5236\u8863\u67dc", .price = 1289900 },
+	{ "lamp", "\u62a4\u773c\u843d\u5730\u706f", .price = 45900 },
+	{ "carpet", "\u7f8a\u6bdb\u5730\u6bef", .price = 129900 },
+	{ "curtain", "\u906e\u5149\u7a97\u5e18", .price = 68800 },
+	{ "shelf", "\u5b9e\u6728\u4e66\u67b6", .price = 99900 },
+	{ "cabinet", "\u7384\u5173\u67dc", .price = 179900 },
 };
 
 static const char *const family_names[] = {
@@ -100,43 +93,6 @@ static const int64_t rates_ppm[2][3][2] = {
 	{ { 12500, 16000 }, { 19000, 24000 }, { 27500, 33000 } },
 };
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
-const char *gen_channel(unsigned n)
-{
-	return channels[n].id;
-}
-
-const char *gen_partner(unsigned n)
-{
-	return partners[n].id;
-}
-
-const char *gen_campaign(unsigned n)
-{
-	return campaigns[n];
-}
-
-const char *gen_product(unsigned n)
-{
-	return products[n].id;
-}
-
-const char *gen_partner_name(unsigned n)
-{
-	return partners[n].name;
-}
-
-const char *gen_product_name(unsigned n)
-{
-	return products[n].name;
-}
-
-int64_t gen_product_price(unsigned n)
-{
-	return products[n].price;
-}
-
 /* ---- making -------------------------------------------------------------------- */
 
 /* One in five is promoted, changes teams, or both, on a day in the middle of the stream. */
@@ -148,8 +104,10 @@ static void add_person(struct gen_company *c, unsigned n, struct draw *draw)
 
 	*person = (struct gen_person){ .stint_count = change < 3 ? 2 : 1 };
 	snprintf(person->id, sizeof(person->id), "p%03u", n + 1);
-	snprintf(person->name, sizeof(person->name), "%s%s", family_names[n % COUNT(family_names)],
-	         given_names[(n + n / (unsigned)COUNT(family_names)) % COUNT(given_names)]);
+	snprintf(person->name, sizeof(person->name), "%s%s",
+	         family_names[n % ARRAY_LENGTH(family_names)],
+	         given_names[(n + n / (unsigned)ARRAY_LENGTH(family_names)) %
+	                     ARRAY_LENGTH(given_names)]);
 	now->team = n % GEN_TEAMS;
 	now->level = 1 + (n % 3 == 2) + (n % 6 == 5);
 	now->rating = draw_chance(draw, 350) ? 'A' : 'B';
@@ -162,7 +120,7 @@ static void add_person(struct gen_company *c, unsigned n, struct draw *draw)
 	person->scope = gen_books_scope(c->books, "payee", str_from_c(person->id));
 }
 
-static void add_scopes(struct gen_books *books, const char *kind, const struct named *items,
+static void add_scopes(struct gen_books *books, const char *kind, const struct gen_item *items,
                        unsigned count, unsigned *scopes)
 {
 	for (unsigned i = 0; i < count; i++)
@@ -180,14 +138,12 @@ void gen_company_init(struct gen_company *c, struct gen_books *books, unsigned p
 	c->all = gen_books_scope(books, "company", STR("all"));
 	add_scopes(books, "team", teams, GEN_TEAMS, c->units);
 	add_scopes(books, "city", cities, GEN_CITIES, c->units + GEN_TEAMS);
-	add_scopes(books, "region", regions, GEN_REGIONS, c->units + GEN_TEAMS + GEN_CITIES);
-	add_scopes(books, "channel", channels, GEN_CHANNELS, c->channels);
-	add_scopes(books, "partner", partners, GEN_PARTNERS, c->partners);
+	add_scopes(books, "region", gen_regions, GEN_REGIONS, c->units + GEN_TEAMS + GEN_CITIES);
+	add_scopes(books, "channel", gen_channels, GEN_CHANNELS, c->channels);
+	add_scopes(books, "partner", gen_partners, GEN_PARTNERS, c->partners);
 	add_scopes(books, "project", projects, GEN_PROJECTS, c->projects);
-	for (unsigned i = 0; i < GEN_CAMPAIGNS; i++)
-		c->campaigns[i] = gen_books_scope(books, "campaign", str_from_c(campaigns[i]));
-	for (unsigned i = 0; i < GEN_PRODUCTS; i++)
-		c->products[i] = gen_books_scope(books, "product", str_from_c(products[i].id));
+	add_scopes(books, "campaign", gen_campaigns, GEN_CAMPAIGNS, c->campaigns);
+	add_scopes(books, "product", gen_products, GEN_PRODUCTS, c->products);
 	for (unsigned i = 0; i < people; i++)
 		add_person(c, i, draw);
 }
@@ -225,7 +181,7 @@ struct gen_seat gen_company_seat(struct gen_company *c, unsigned n, unsigned day
 		.plan_version = (int)version + 1,
 	};
 
-	for (unsigned i = 0; i < COUNT(units); i++) {
+	for (unsigned i = 0; i < ARRAY_LENGTH(units); i++) {
 		seat.units[i] = c->units[units[i]];
 		seat.boards[i] = seat_scope(c, person, units[i]);
 	}
@@ -234,7 +190,8 @@ struct gen_seat gen_company_seat(struct gen_company *c, unsigned n, unsigned day
 
 /* ---- the reference file ----------------------------------------------------------- */
 
-static void put_named(const struct named *items, unsigned count, const char *kind, struct buf *out)
+static void put_named(const struct gen_item *items, unsigned count, const char *kind,
+                      struct buf *out)
 {
 	for (unsigned i = 0; i < count; i++)
 		buf_printf(out, "{\"kind\": \"%s\", \"%s_id\": \"%s\", \"name\": \"%s\"},\n", kind,
@@ -250,8 +207,8 @@ static void put_partners(const struct gen_company *c, struct buf *out)
 		buf_printf(out,
 		           "{\"kind\": \"partner\", \"partner_id\": \"%s\", \"name\": \"%s\", "
 		           "\"region_ids\": [\"%s\"]},\n",
-		           partners[0].id, partners[0].name, regions[0].id);
-	put_named(partners + bound, GEN_PARTNERS - bound, "partner", out);
+		           gen_partners[0].id, gen_partners[0].name, gen_regions[0].id);
+	put_named(gen_partners + bound, GEN_PARTNERS - bound, "partner", out);
 }
 
 static void put_date(const struct gen_company *c, const char *name, unsigned day, struct buf *out)
@@ -262,7 +219,7 @@ static void put_date(const struct gen_company *c, const char *name, unsigned day
 	buf_printf(out, ", \"%s\": \"%.*s\"", name, 10, text);
 }
 
-static void put_unit(const struct gen_company *c, const char *kind, const struct named *unit,
+static void put_unit(const struct gen_company *c, const char *kind, const struct gen_item *unit,
                      const char *parent, unsigned from_day, unsigned to_day, struct buf *out)
 {
 	buf_printf(out, "{\"kind\": \"%s\", \"unit_id\": \"%s\", \"name\": \"%s\"", kind, unit->id,
@@ -279,9 +236,9 @@ static void put_unit(const struct gen_company *c, const char *kind, const struct
 static void put_units(const struct gen_company *c, struct buf *out)
 {
 	for (unsigned i = 0; i < GEN_REGIONS; i++)
-		put_unit(c, "region", &regions[i], NULL, 0, 0, out);
+		put_unit(c, "region", &gen_regions[i], NULL, 0, 0, out);
 	for (unsigned i = 0; i < GEN_CITIES; i++)
-		put_unit(c, "city", &cities[i], regions[cities[i].parent].id, 0, 0, out);
+		put_unit(c, "city", &cities[i], gen_regions[cities[i].parent].id, 0, 0, out);
 	for (unsigned i = 0; i < GEN_TEAMS; i++)
 		put_unit(c, "team", &teams[i], cities[teams[i].parent].id, 0,
 		         i == MOVING_TEAM ? c->move_day : 0, out);
@@ -346,13 +303,10 @@ void gen_company_write(const struct gen_company *c, struct buf *out)
 	gen_company_begin(c, false, out);
 	put_units(c, out);
 	put_people(c, out);
-	put_named(channels, GEN_CHANNELS, "channel", out);
+	put_named(gen_channels, GEN_CHANNELS, "channel", out);
 	put_partners(c, out);
 	put_named(projects, GEN_PROJECTS, "project", out);
-	for (unsigned i = 0; i < GEN_PRODUCTS; i++)
-		buf_printf(out,
-		           "{\"kind\": \"product\", \"product_id\": \"%s\", \"name\": \"%s\"},\n",
-		           products[i].id, products[i].name);
+	put_named(gen_products, GEN_PRODUCTS, "product", out);
 	if (c->has_leads)
 		gen_rules_write(c, out);
 	if (c->has_contacts)

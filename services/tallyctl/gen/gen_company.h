@@ -76,9 +76,13 @@ void gen_company_begin(const struct gen_company *, bool counts_customers, struct
 /* The reference file for `tallyctl publish`. */
 void gen_company_write(const struct gen_company *, struct buf *out);
 
-const char *gen_channel(unsigned), *gen_partner(unsigned), *gen_campaign(unsigned),
-	*gen_product(unsigned);
-const char *gen_partner_name(unsigned), *gen_product_name(unsigned);
-int64_t gen_product_price(unsigned);
+struct gen_item {
+	const char *id, *name;
+	unsigned parent; /* The index of a city's region or of a team's city. */
+	int64_t price;   /* Only a product has a price. */
+};
+
+extern const struct gen_item gen_regions[], gen_channels[], gen_partners[], gen_campaigns[],
+	gen_products[];
 
 #endif

@@ -53,7 +53,7 @@ static void send_event(struct contact_scenario *c, const char *type, const char 
                        const char *key, int64_t at_ms, struct str data)
 {
 	struct gen_stream *s = c->g->campaigns;
-	struct str event = gen_keyed_event(s, type, name, key, at_ms, gen_stream_id(s), data);
+	struct str event = gen_keyed_event(s, type, name, key, at_ms, NULL, data);
 
 	gen_once(s, at_ms, key, event);
 	if (draw_chance(c->g->draw, s->repeats_per_mille))
@@ -83,7 +83,7 @@ static void expect_answer(struct contact_scenario *c, const struct contact *cont
 static void start_campaign(struct contact_scenario *c, unsigned campaign, int64_t at_ms,
                            int64_t ends_ms)
 {
-	const char *id = gen_campaign(campaign), *name = "campaign_id";
+	const char *id = gen_campaigns[campaign].id, *name = "campaign_id";
 	struct str limit = STR("");
 
 	if (terms[campaign].capacity_percent)
@@ -107,7 +107,7 @@ static void book_cost(struct contact_scenario *c, unsigned campaign, unsigned nu
 {
 	const struct gen_company *company = c->g->company;
 	int64_t amount = draw_between(c->g->draw, 100, 9000) * 100 * (number % 4 == 3 ? -1 : 4);
-	const char *id = TEXT(c, "%s-%u", gen_campaign(campaign), number).ptr;
+	const char *id = TEXT(c, "%s-%u", gen_campaigns[campaign].id, number).ptr;
 	const unsigned scopes[] = { company->all, company->campaigns[campaign], c->scopes[SMS],
 		                    company->partners[0] };
 	unsigned scope_count = number % 2 ? 4 : 3; /* every second cost also names a partner */
@@ -116,9 +116,9 @@ static void book_cost(struct contact_scenario *c, unsigned campaign, unsigned nu
 	           TEXT(c,
 	                "\"amount\":%" PRId64 ",\"currency\":\"CNY\",\"kind\":\"media\","
 	                "\"campaign_id\":\"%s\",\"channel_id\":\"sms\"%s%s%s",
-	                amount, gen_campaign(campaign),
+	                amount, gen_campaigns[campaign].id,
 	                scope_count == 4 ? ",\"partner_id\":\"" : "",
-	                scope_count == 4 ? gen_partner(0) : "", scope_count == 4 ? "\"" : ""));
+	                scope_count == 4 ? gen_partners[0].id : "", scope_count == 4 ? "\"" : ""));
 	for (unsigned i = 0; i < scope_count; i++)
 		gen_books_add(c->g->books, scopes[i], (unsigned)(at_ms / MS_PER_DAY), GEN_SPEND,
 		              amount);
@@ -128,7 +128,7 @@ static void book_cost(struct contact_scenario *c, unsigned campaign, unsigned nu
 
 static bool is_in_control_group(struct contact_scenario *c)
 {
-	struct str name = TEXT(c, "%s\n%s", gen_campaign(c->campaign), c->key);
+	struct str name = TEXT(c, "%s\n%s", gen_campaigns[c->campaign].id, c->key);
 
 	return (hash_murmur2(name) & INT32_MAX) % PPM_SCALE < terms[c->campaign].control_ppm;
 }
@@ -162,7 +162,7 @@ static struct contact request_contact(struct contact_scenario *c, int64_t at_ms)
 		                   .at_ms = at_ms,
 		                   .channel = draw_chance(c->g->draw, 40) ? CALL : SMS };
 
-	send_event(c, "contact.requested", "campaign_id", gen_campaign(c->campaign), at_ms,
+	send_event(c, "contact.requested", "campaign_id", gen_campaigns[c->campaign].id, at_ms,
 	           TEXT(c,
 	                "\"customer_key\":\"%s\",\"contact_id\":\"%s\",\"channel_id\":\"%s\","
 	                "\"offer_id\":\"%s\",\"expires\":\"%.*s\"",
@@ -188,7 +188,7 @@ static bool report(struct contact_scenario *c, const struct contact *contact, co
 	if (gen_is_over(c->g, at_ms))
 		return false;
 	gen_once(s, at_ms, c->key,
-	         gen_lead_event(s, type, c->key, at_ms, gen_stream_id(s),
+	         gen_lead_event(s, type, c->key, at_ms, NULL,
 	                        TEXT(c, "\"contact_id\":\"%s\"", contact->id)));
 	return true;
 }
@@ -232,7 +232,7 @@ static void breach(struct contact_scenario *c, const struct contact *contact, in
 		return;
 	c->breach_day[c->campaign] = at_ms / MS_PER_DAY + 1;
 	buf_printf(&c->g->books->campaigns.lines, "alert\tcontact_breach/%s/%s/%.10s\n",
-	           gen_campaign(c->campaign), channel_ids[contact->channel], day.ptr);
+	           gen_campaigns[c->campaign].id, channel_ids[contact->channel], day.ptr);
 }
 
 /* Occasionally blacklists the customer before the contact is sent, and then returns true. */
@@ -244,7 +244,7 @@ static bool maybe_blacklist(struct contact_scenario *c, const struct contact *co
 	if (c->allowed > 1 || gen_is_over(c->g, at_ms) || !draw_chance(c->g->draw, 40))
 		return false;
 	gen_once(s, at_ms, c->key,
-	         gen_lead_event(s, "customer.listed", c->key, at_ms, gen_stream_id(s),
+	         gen_lead_event(s, "customer.listed", c->key, at_ms, NULL,
 	                        STR("\"list\":\"black\"")));
 	count(c, contact->channel, at_ms, GEN_CONTACTS_SUPPRESSED);
 	count(c, contact->channel, at_ms, GEN_CONTACTS_WITHDRAWN);
@@ -298,7 +298,7 @@ static void send_invalid_events(struct contact_scenario *c, int64_t at_ms)
 
 	FOR_EACH_N (const struct fault, f, faults, ARRAY_LENGTH(faults))
 		gen_refuse(s, f->reason, at_ms, f->key,
-		           gen_keyed_event(s, f->type, f->name, f->key, at_ms, gen_stream_id(s),
+		           gen_keyed_event(s, f->type, f->name, f->key, at_ms, NULL,
 		                           str_from_c(f->data)));
 }
 

@@ -26,62 +26,55 @@ static const struct fault {
 	bool same_id, foreign;
 } faults[] = {
 	{ "id_conflict", OF_PAYMENT, "payment.collected",
-	  "\"payment_id\":\"%p\",\"amount\":%1,\"currency\":\"CNY\"", NULL, true, false },
-	{ "currency_unsupported", OF_ORDER, "order.created",
-	  "\"channel_id\":\"store\",\"amount\":1000,\"currency\":\"USD\"", NULL, false, false },
+	  .data = "\"payment_id\":\"%p\",\"amount\":%1,\"currency\":\"CNY\"", .same_id = true },
+	{ "currency_unsupported", OF_ORDER,
+	  .data = "\"channel_id\":\"store\",\"amount\":1000,\"currency\":\"USD\"" },
 	{ "payment_conflict", OF_PAYMENT, "payment.collected",
-	  "\"payment_id\":\"%p\",\"amount\":%1,\"currency\":\"CNY\"", NULL, false, false },
-	{ "payee_unknown", OF_ORDER, "order.created",
-	  GOOD_ORDER ",\"splits\":[{\"payee_id\":\"p-nobody\",\"weight\":1}]", NULL, false, false },
+	  .data = "\"payment_id\":\"%p\",\"amount\":%1,\"currency\":\"CNY\"" },
+	{ "payee_unknown", OF_ORDER,
+	  .data = GOOD_ORDER ",\"splits\":[{\"payee_id\":\"p-nobody\",\"weight\":1}]" },
 	{ NULL, OF_PAYMENT, "payment.collected",
-	  "\"payment_id\":\"%p-x\",\"amount\":%a,\"currency\":\"CNY\"", NULL, false, false },
-	{ "plan_unknown", OF_ORDER, "order.created",
-	  GOOD_ORDER ",\"splits\":[{\"payee_id\":\"" GEN_UNPAID "\",\"weight\":1}]", NULL, false,
-	  false },
+	  .data = "\"payment_id\":\"%p-x\",\"amount\":%a,\"currency\":\"CNY\"" },
+	{ "plan_unknown", OF_ORDER,
+	  .data = GOOD_ORDER ",\"splits\":[{\"payee_id\":\"" GEN_UNPAID "\",\"weight\":1}]" },
 	{ "over_refund", OF_PAYMENT, "payment.refunded",
-	  "\"payment_id\":\"%p\",\"refund_id\":\"%p-x\",\"amount\":%1,\"currency\":\"CNY\"", NULL,
-	  false, false },
-	{ "bad_splits", OF_ORDER, "order.created",
-	  GOOD_ORDER ",\"splits\":[{\"payee_id\":\"p001\",\"weight\":1},"
-	             "{\"payee_id\":\"p001\",\"weight\":2}]",
-	  NULL, false, false },
-	{ "order_exists", OF_PAYMENT, "order.created", GOOD_ORDER, NULL, false, false },
-	{ "lines_do_not_sum", OF_ORDER, "order.created",
-	  GOOD_ORDER ",\"lines\":[{\"product_id\":\"lamp\",\"quantity\":1,\"unit_price\":999}]",
-	  NULL, false, false },
+	  .data = "\"payment_id\":\"%p\",\"refund_id\":\"%p-x\",\"amount\":%1,"
+	          "\"currency\":\"CNY\"" },
+	{ "bad_splits", OF_ORDER,
+	  .data = GOOD_ORDER ",\"splits\":[{\"payee_id\":\"p001\",\"weight\":1},"
+	                     "{\"payee_id\":\"p001\",\"weight\":2}]" },
+	{ "order_exists", OF_PAYMENT, "order.created", .data = GOOD_ORDER },
+	{ "lines_do_not_sum", OF_ORDER,
+	  .data = GOOD_ORDER
+	  ",\"lines\":[{\"product_id\":\"lamp\",\"quantity\":1,\"unit_price\":999}]" },
 	{ "bad_money", OF_PAYMENT, "payment.collected",
-	  "\"payment_id\":\"%p-x\",\"amount\":10.5,\"currency\":\"CNY\"", NULL, false, false },
-	{ "bad_splits", OF_ORDER, "order.created",
-	  GOOD_ORDER ",\"splits\":[{\"payee_id\":\"p001\",\"weight\":0}]", NULL, false, false },
-	{ "missing_field", OF_PAYMENT, "payment.collected", "\"amount\":1,\"currency\":\"CNY\"",
-	  NULL, false, false },
-	{ "not_utf8", OF_VALUE, "order.created", "caf\xe9", "store", false, false },
+	  .data = "\"payment_id\":\"%p-x\",\"amount\":10.5,\"currency\":\"CNY\"" },
+	{ "bad_splits", OF_ORDER,
+	  .data = GOOD_ORDER ",\"splits\":[{\"payee_id\":\"p001\",\"weight\":0}]" },
+	{ "missing_field", OF_PAYMENT, "payment.collected",
+	  .data = "\"amount\":1,\"currency\":\"CNY\"" },
+	{ "not_utf8", OF_VALUE, .find = "store", .data = "caf\xe9" },
 	{ "currency_mismatch", OF_PAYMENT, "payment.collected",
-	  "\"payment_id\":\"%p-x\",\"amount\":1,\"currency\":\"USD\"", NULL, false, false },
-	{ "duplicate_key", OF_VALUE, "order.created", "\"amount\":1,\"amount\"", "\"amount\"",
-	  false, false },
+	  .data = "\"payment_id\":\"%p-x\",\"amount\":1,\"currency\":\"USD\"" },
+	{ "duplicate_key", OF_VALUE, .find = "\"amount\"", .data = "\"amount\":1,\"amount\"" },
 	{ "wrong_key", OF_PAYMENT, "payment.collected",
-	  "\"payment_id\":\"%p-x\",\"amount\":1,\"currency\":\"CNY\"", NULL, false, true },
-	{ "too_deep", OF_VALUE, "order.created",
-	  "\"more\":[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[["
-	  "]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]],\"amount\"",
-	  "\"amount\"", false, false },
+	  .data = "\"payment_id\":\"%p-x\",\"amount\":1,\"currency\":\"CNY\"", .foreign = true },
+	{ "too_deep", OF_VALUE, .find = "\"amount\"",
+	  .data = "\"more\":[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[["
+	          "]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]],\"amount\"" },
 	{ "unknown_type", OF_PAYMENT, "payment.guessed",
-	  "\"payment_id\":\"%p-x\",\"amount\":1,\"currency\":\"CNY\"", NULL, false, false },
-	{ "bad_envelope", OF_VALUE, "order.created", "\"specversion\":\"0.3\"",
-	  "\"specversion\":\"1.0\"", false, false },
+	  .data = "\"payment_id\":\"%p-x\",\"amount\":1,\"currency\":\"CNY\"" },
+	{ "bad_envelope", OF_VALUE, .find = "\"specversion\":\"1.0\"",
+	  .data = "\"specversion\":\"0.3\"" },
 	{ "", OF_PAYMENT, "payment.collected",
-	  "\"payment_id\":\"%p\",\"amount\":%0,"
-	  "\"currency\":\"CNY\"",
-	  NULL, false, false },
-	{ "bad_field", OF_VALUE, "order.created", "7", "\"store\"", false, false },
+	  .data = "\"payment_id\":\"%p\",\"amount\":%0,\"currency\":\"CNY\"" },
+	{ "bad_field", OF_VALUE, .find = "\"store\"", .data = "7" },
 	{ "bad_money", OF_PAYMENT, "payment.collected",
-	  "\"payment_id\":\"%p-x\",\"amount\":9223372036854775808,\"currency\":\"CNY\"", NULL,
-	  false, false },
-	{ "not_json", OF_VALUE, "order.created", "\"amount\":", "\"amount\":1000", false, false },
-	{ "time_out_of_range", OF_VALUE, "order.created",
-	  "\"time\":\"1988-02-29T00:00:00Z\",\"was\":\"", "\"time\":\"", false, false },
-	{ "order_limit", TOO_MANY, NULL, NULL, NULL, false, false },
+	  .data = "\"payment_id\":\"%p-x\",\"amount\":9223372036854775808,\"currency\":\"CNY\"" },
+	{ "not_json", OF_VALUE, .find = "\"amount\":1000", .data = "\"amount\":" },
+	{ "time_out_of_range", OF_VALUE, .find = "\"time\":\"",
+	  .data = "\"time\":\"1988-02-29T00:00:00Z\",\"was\":\"" },
+	{ "order_limit", .what = TOO_MANY },
 };
 
 #define FAULTS (sizeof(faults) / sizeof(faults[0]))
@@ -107,25 +100,16 @@ static struct str filled(struct gen *g, const struct gen_order *o, const char *d
 	return buf_str(&out);
 }
 
-/* The id attribute of an event's text. */
-static const char *id_of(struct gen *g, struct str value)
-{
-	static const char before[] = "\"id\":\"";
-	const char *id = strstr(value.ptr, before) + sizeof(before) - 1;
-
-	return arena_printf(&g->stream->scratch, "%.*s", (int)strcspn(id, "\""), id).ptr;
-}
-
 static void about_payment(struct gen *g, const struct fault *fault, struct gen_order *o,
-                          int64_t at_ms, struct str payment)
+                          int64_t at_ms, const char *event_id)
 {
-	const char *id = fault->same_id ? id_of(g, payment) : gen_stream_id(g->stream);
+	const char *id = fault->same_id ? event_id : gen_stream_id(g->stream);
 	struct str value = gen_event(g->stream, fault->type, fault->foreign ? "D-other" : o->id,
 	                             at_ms, id, filled(g, o, fault->data));
 
 	if (!fault->reason) {
 		gen_once(g->stream, at_ms, o->id, value);
-		gen_order_overpay(g, o, at_ms, o->amount + 1, id);
+		gen_order_move_money(g, o, at_ms, o->amount + 1, false, id);
 	} else if (*fault->reason) {
 		gen_refuse(g->stream, fault->reason, at_ms, o->id, value);
 	} else {
@@ -141,25 +125,12 @@ static const char *bad_order_id(struct gen *g)
 static void of_order(struct gen *g, const struct fault *fault, int64_t at_ms)
 {
 	const char *order_id = bad_order_id(g);
+	struct str data = fault->find ? STR(GOOD_ORDER "," PAYEE) : str_from_c(fault->data);
+	struct str value = gen_event(g->stream, "order.created", order_id, at_ms, NULL, data);
 
-	gen_refuse(g->stream, fault->reason, at_ms, order_id,
-	           gen_event(g->stream, fault->type, order_id, at_ms, gen_stream_id(g->stream),
-	                     str_from_c(fault->data)));
-}
-
-static void of_value(struct gen *g, const struct fault *fault, int64_t at_ms)
-{
-	const char *order_id = bad_order_id(g), *found;
-	struct str good = gen_event(g->stream, fault->type, order_id, at_ms,
-	                            gen_stream_id(g->stream), STR(GOOD_ORDER "," PAYEE));
-	struct buf bad;
-
-	found = strstr(good.ptr, fault->find);
-	buf_init(&bad, &g->stream->scratch);
-	buf_put(&bad, str_of(good.ptr, (size_t)(found - good.ptr)));
-	buf_put(&bad, str_from_c(fault->data));
-	buf_put(&bad, str_from_c(found + strlen(fault->find)));
-	gen_refuse(g->stream, fault->reason, at_ms, order_id, buf_str(&bad));
+	if (fault->find)
+		value = gen_replace(g->stream, value, fault->find, fault->data);
+	gen_refuse(g->stream, fault->reason, at_ms, order_id, value);
 }
 
 /* As many payments as can wait for an order, and one more; then the order comes. */
@@ -172,13 +143,12 @@ static void too_many(struct gen *g, const struct fault *fault, int64_t at_ms)
 	for (int64_t n = 0; n < LIMIT_ORDER_HELD; n++)
 		gen_order_pay(g, &o, at_ms + n, arrival_ms + n, 1);
 	gen_refuse(g->stream, fault->reason, arrival_ms + LIMIT_ORDER_HELD, o.id,
-	           gen_event(g->stream, "payment.collected", o.id, at_ms + LIMIT_ORDER_HELD,
-	                     gen_stream_id(g->stream),
+	           gen_event(g->stream, "payment.collected", o.id, at_ms + LIMIT_ORDER_HELD, NULL,
 	                     STR("\"payment_id\":\"last\",\"amount\":1,\"currency\":\"CNY\"")));
 	gen_order_close(g, &o);
 }
 
-void gen_faults(struct gen *g, struct gen_order *o, int64_t at_ms, struct str payment)
+void gen_faults(struct gen *g, struct gen_order *o, int64_t at_ms, const char *event_id)
 {
 	if (gen_is_over(g, at_ms + 6 * MS_PER_HOUR)) /* the last record of the longest */
 		return;
@@ -189,12 +159,10 @@ void gen_faults(struct gen *g, struct gen_order *o, int64_t at_ms, struct str pa
 		int64_t bad_ms = at_ms + 3 * MS_PER_HOUR;
 
 		if (fault->what == OF_PAYMENT)
-			about_payment(g, fault, o, bad_ms, payment);
-		else if (fault->what == OF_ORDER)
-			of_order(g, fault, bad_ms);
-		else if (fault->what == OF_VALUE)
-			of_value(g, fault, bad_ms);
-		else
+			about_payment(g, fault, o, bad_ms, event_id);
+		else if (fault->what == TOO_MANY)
 			too_many(g, fault, bad_ms);
+		else
+			of_order(g, fault, bad_ms);
 	}
 }

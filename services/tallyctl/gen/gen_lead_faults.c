@@ -20,98 +20,57 @@ static const struct fault {
 	bool same_id, foreign;
 } faults[] = {
 	{ "wrong_state", INVALID_DATA, "lead.accepted",
-	  "\"lead_id\":\"%l\",\"payee_id\":\"" GEN_UNPAID "\"", NULL, false, false },
+	  .data = "\"lead_id\":\"%l\",\"payee_id\":\"" GEN_UNPAID "\"" },
 	{ "already_exists", INVALID_DATA, "lead.created",
-	  "\"lead_id\":\"%l\",\"channel_id\":\"letter\"", NULL, false, false },
+	  .data = "\"lead_id\":\"%l\",\"channel_id\":\"letter\"" },
 	{ "payee_unknown", INVALID_DATA, "lead.created",
-	  "\"lead_id\":\"%l-x\",\"channel_id\":\"store\",\"payee_id\":\"p-nobody\"", NULL, false,
-	  false },
-	{ "customer_limit", TOO_MANY, NULL, NULL, NULL, false, false },
-	{ "id_conflict", INVALID_DATA, "lead.qualified", "\"lead_id\":\"%l-x\"", NULL, true,
-	  false },
+	  .data = "\"lead_id\":\"%l-x\",\"channel_id\":\"store\",\"payee_id\":\"p-nobody\"" },
+	{ "customer_limit", .kind = TOO_MANY },
+	{ "id_conflict", INVALID_DATA, "lead.qualified", .data = "\"lead_id\":\"%l-x\"",
+	  .same_id = true },
 	{ "currency_unsupported", INVALID_DATA, "opportunity.opened",
-	  "\"opportunity_id\":\"%l-x\",\"lead_id\":\"%l\",\"payee_id\":\"p001\",\"amount\":1,"
-	  "\"currency\":\"USD\"",
-	  NULL, false, false },
+	  .data = "\"opportunity_id\":\"%l-x\",\"lead_id\":\"%l\",\"payee_id\":\"p001\","
+	          "\"amount\":1,\"currency\":\"USD\"" },
 	{ "bad_money", INVALID_DATA, "opportunity.opened",
-	  "\"opportunity_id\":\"%l-x\",\"lead_id\":\"%l\",\"payee_id\":\"p001\",\"amount\":10.5,"
-	  "\"currency\":\"CNY\"",
-	  NULL, false, false },
-	{ "", REPEATED, "lead.created", NULL, NULL, false, false },
-	{ "missing_field", INVALID_DATA, "lead.closed", "\"lead_id\":\"%l\"", NULL, false, false },
+	  .data = "\"opportunity_id\":\"%l-x\",\"lead_id\":\"%l\",\"payee_id\":\"p001\","
+	          "\"amount\":10.5,\"currency\":\"CNY\"" },
+	{ "", REPEATED, .type = "lead.created" },
+	{ "missing_field", INVALID_DATA, "lead.closed", .data = "\"lead_id\":\"%l\"" },
 	{ "bad_field", INVALID_DATA, "lead.progressed",
-	  "\"lead_id\":\"%l\",\"order_id\":\"x\",\"step\":\"dreamt\"", NULL, false, false },
-	{ "wrong_key", INVALID_DATA, "lead.qualified", "\"lead_id\":\"%l\"", NULL, false, true },
-	{ "unknown_type", INVALID_DATA, "lead.guessed", "\"lead_id\":\"%l\"", NULL, false, false },
-	{ "not_utf8", CORRUPT_TEXT, NULL, "caf\xe9", "no answer", false, false },
-	{ "duplicate_key", CORRUPT_TEXT, NULL, "\"reason\":\"x\",\"reason\"", "\"reason\"", false,
-	  false },
-	{ "too_deep", CORRUPT_TEXT, NULL,
-	  "\"more\":[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[["
-	  "]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]],\"reason\"",
-	  "\"reason\"", false, false },
-	{ "bad_envelope", CORRUPT_TEXT, NULL, "\"specversion\":\"0.3\"", "\"specversion\":\"1.0\"",
-	  false, false },
-	{ "not_json", CORRUPT_TEXT, NULL, "\"reason\":", "\"reason\":\"no answer\"", false, false },
-	{ "time_out_of_range", CORRUPT_TEXT, NULL, "\"time\":\"1988-02-29T00:00:00Z\",\"was\":\"",
-	  "\"time\":\"", false, false },
+	  .data = "\"lead_id\":\"%l\",\"order_id\":\"x\",\"step\":\"dreamt\"" },
+	{ "wrong_key", INVALID_DATA, "lead.qualified", .data = "\"lead_id\":\"%l\"",
+	  .foreign = true },
+	{ "unknown_type", INVALID_DATA, "lead.guessed", .data = "\"lead_id\":\"%l\"" },
+	{ "not_utf8", CORRUPT_TEXT, .find = "no answer", .data = "caf\xe9" },
+	{ "duplicate_key", CORRUPT_TEXT, .find = "\"reason\"",
+	  .data = "\"reason\":\"x\",\"reason\"" },
+	{ "too_deep", CORRUPT_TEXT, .find = "\"reason\"",
+	  .data = "\"more\":[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[["
+	          "]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]],\"reason\"" },
+	{ "bad_envelope", CORRUPT_TEXT, .find = "\"specversion\":\"1.0\"",
+	  .data = "\"specversion\":\"0.3\"" },
+	{ "not_json", CORRUPT_TEXT, .find = "\"reason\":\"no answer\"", .data = "\"reason\":" },
+	{ "time_out_of_range", CORRUPT_TEXT, .find = "\"time\":\"",
+	  .data = "\"time\":\"1988-02-29T00:00:00Z\",\"was\":\"" },
 };
 
 #define FAULTS ARRAY_LENGTH(faults)
 
-static void send_rejected(struct gen_customer *c, const char *reason, int64_t at_ms,
-                          struct str value)
+/* Returns the event of an INVALID_DATA or CORRUPT_TEXT fault. */
+static struct str invalid_event(struct gen_customer *c, const struct fault *fault, int64_t at_ms)
 {
-	gen_refuse(c->g->leads, reason, at_ms, c->key, value);
-}
+	struct gen_stream *s = c->g->leads;
+	struct str data = str_from_c(fault->data), valid;
 
-/* Replaces each %l with the lead's ID. */
-static struct str with_lead_id(struct gen_customer *c, const char *data)
-{
-	const char *place;
-	struct buf out = { .arena = &c->g->leads->scratch };
-
-	while ((place = strstr(data, "%l")) != NULL) {
-		buf_put(&out, str_of(data, (size_t)(place - data)));
-		buf_put(&out, str_from_c(c->lead_id));
-		data = place + 2;
+	if (fault->kind == CORRUPT_TEXT) {
+		data = TEXT(c, "\"lead_id\":\"%s\",\"reason\":\"no answer\"", c->lead_id);
+		valid = gen_lead_event(s, "lead.returned", c->key, at_ms, NULL, data);
+		return gen_replace(s, valid, fault->find, fault->data);
 	}
-	buf_put(&out, str_from_c(data));
-	return buf_str(&out);
-}
-
-static void send_invalid_data(struct gen_customer *c, const struct fault *fault, int64_t at_ms)
-{
-	struct gen_stream *s = c->g->leads;
-	const char *id = fault->same_id ? c->created_id : gen_stream_id(s);
-
-	send_rejected(c, fault->reason, at_ms,
-	              gen_lead_event(s, fault->type, fault->foreign ? "k-other" : c->key, at_ms, id,
-	                             with_lead_id(c, fault->data)));
-}
-
-/* Creates the lead again with the same data and a new event ID. */
-static void send_repeated(struct gen_customer *c, const struct fault *fault, int64_t at_ms)
-{
-	struct gen_stream *s = c->g->leads;
-
-	gen_repeat(s, at_ms, c->key,
-	           gen_lead_event(s, fault->type, c->key, at_ms, gen_stream_id(s), c->created));
-}
-
-static void send_corrupt_text(struct gen_customer *c, const struct fault *fault, int64_t at_ms)
-{
-	struct gen_stream *s = c->g->leads;
-	struct str good =
-		gen_lead_event(s, "lead.returned", c->key, at_ms, gen_stream_id(s),
-	                       TEXT(c, "\"lead_id\":\"%s\",\"reason\":\"no answer\"", c->lead_id));
-	const char *found = strstr(good.ptr, fault->find);
-	struct buf bad = { .arena = &s->scratch };
-
-	buf_put(&bad, str_of(good.ptr, (size_t)(found - good.ptr)));
-	buf_put(&bad, str_from_c(fault->data));
-	buf_put(&bad, str_from_c(found + strlen(fault->find)));
-	send_rejected(c, fault->reason, at_ms, buf_str(&bad));
+	while (strstr(data.ptr, "%l"))
+		data = gen_replace(s, data, "%l", c->lead_id);
+	return gen_lead_event(s, fault->type, fault->foreign ? "k-other" : c->key, at_ms,
+	                      fault->same_id ? c->created_id : NULL, data);
 }
 
 /* Sends one event more than can be held for a missing lead, and then the lead. */
@@ -124,13 +83,14 @@ static void exceed_held_limit(struct gen_customer *c, int64_t at_ms)
 
 	for (int64_t n = 0; n < LIMIT_ORDER_HELD; n++)
 		gen_customer_send(c, "lead.qualified", at_ms + n, about);
-	send_rejected(c, "customer_limit", at_ms + LIMIT_ORDER_HELD,
-	              gen_lead_event(s, "lead.qualified", c->key, at_ms, gen_stream_id(s), about));
-	gen_customer_send(c, "lead.created", at_ms + MS_PER_HOUR,
-	                  TEXT(c, "%.*s,\"channel_id\":\"%s\"", STR_ARG(about), gen_channel(0)));
+	gen_refuse(s, "customer_limit", at_ms + LIMIT_ORDER_HELD, c->key,
+	           gen_lead_event(s, "lead.qualified", c->key, at_ms, NULL, about));
+	gen_customer_send(
+		c, "lead.created", at_ms + MS_PER_HOUR,
+		TEXT(c, "%.*s,\"channel_id\":\"%s\"", STR_ARG(about), gen_channels[0].id));
 	gen_customer_count(c, &scope_set, NOBODY, at_ms + MS_PER_HOUR, GEN_LEADS, 1);
 	gen_customer_count(c, &scope_set, NOBODY, at_ms + MS_PER_HOUR, GEN_LEADS_QUALIFIED, 1);
-	gen_customer_expect(c, "thing", TEXT(c, "%s\tleads\t%s-y\topen", c->key, c->lead_id));
+	gen_expect_item(c, "leads", TEXT(c, "%s-y", c->lead_id).ptr, "open");
 }
 
 void gen_lead_faults(struct gen_customer *c, int64_t at_ms)
@@ -146,13 +106,14 @@ void gen_lead_faults(struct gen_customer *c, int64_t at_ms)
 		const struct fault *fault = &faults[g->lead_faults++ % FAULTS];
 
 		at_ms += MS_PER_HOUR;
-		if (fault->kind == INVALID_DATA)
-			send_invalid_data(c, fault, at_ms);
-		else if (fault->kind == CORRUPT_TEXT)
-			send_corrupt_text(c, fault, at_ms);
-		else if (fault->kind == REPEATED)
-			send_repeated(c, fault, at_ms);
-		else
+		if (fault->kind == TOO_MANY)
 			exceed_held_limit(c, at_ms);
+		else if (fault->kind == REPEATED) /* The lead's data gets a new event ID. */
+			gen_repeat(g->leads, at_ms, c->key,
+			           gen_lead_event(g->leads, fault->type, c->key, at_ms, NULL,
+			                          c->created));
+		else
+			gen_refuse(g->leads, fault->reason, at_ms, c->key,
+			           invalid_event(c, fault, at_ms));
 	}
 }

@@ -15,7 +15,7 @@ void gen_customer_send(struct gen_customer *c, const char *type, int64_t at_ms, 
 {
 	struct gen_stream *s = c->g->leads;
 
-	gen_send(s, at_ms, c->key, gen_lead_event(s, type, c->key, at_ms, gen_stream_id(s), data));
+	gen_send(s, at_ms, c->key, gen_lead_event(s, type, c->key, at_ms, NULL, data));
 }
 
 void gen_customer_count(struct gen_customer *c, const struct gen_scope_set *scope_set, int person,
@@ -42,7 +42,7 @@ void gen_customer_expect(struct gen_customer *c, const char *kind, struct str re
 	buf_printf(&c->g->books->leads.lines, "%s\t%.*s\n", kind, STR_ARG(rest));
 }
 
-static void expect_item(struct gen_customer *c, const char *list, const char *id, const char *state)
+void gen_expect_item(struct gen_customer *c, const char *list, const char *id, const char *state)
 {
 	gen_customer_expect(c, "thing", TEXT(c, "%s\t%s\t%s\t%s", c->key, list, id, state));
 }
@@ -195,7 +195,7 @@ static struct visit register_visit(struct gen_customer *c, int payee, int64_t at
 	struct buf data = { .arena = &c->g->leads->scratch };
 
 	buf_printf(&data, "\"visit_id\":\"%s\",\"channel_id\":\"%s\",\"payee_id\":\"%s\"", v.id,
-	           gen_channel(c->channel), person_id(c, payee));
+	           gen_channels[c->channel].id, person_id(c, payee));
 	if (c->lead_id)
 		buf_printf(&data, ",\"lead_id\":\"%s\"", c->lead_id);
 	gen_customer_send(c, "visit.registered", at_ms, buf_str(&data));
@@ -262,7 +262,7 @@ static void generate_visits(struct gen_customer *c, int payee, int64_t at_ms)
 			gen_customer_count(c, &scope_set, visits[i].payee, visits[i].at_ms,
 			                   GEN_VISITS_VALID, 1);
 		counted |= visits[i].valid;
-		expect_item(c, "visits", visits[i].id, visits[i].state);
+		gen_expect_item(c, "visits", visits[i].id, visits[i].state);
 	}
 }
 
@@ -305,7 +305,7 @@ static void generate_opportunity(struct gen_customer *c, int64_t at_ms)
 		gen_customer_count(c, &c->scope_set, c->owner, won_ms, GEN_WON, 1);
 		gen_customer_count(c, &c->scope_set, c->owner, won_ms, GEN_WON_AMOUNT, amount);
 	}
-	expect_item(c, "opportunities", id, state);
+	gen_expect_item(c, "opportunities", id, state);
 }
 
 static void complain(struct gen_customer *c, const char *order_id, int64_t at_ms)
@@ -320,7 +320,7 @@ static void complain(struct gen_customer *c, const char *order_id, int64_t at_ms
 	                  TEXT(c,
 	                       "\"complaint_id\":\"%s\",\"class\":\"delivery\",\"payee_id\":\"%s\","
 	                       "\"channel_id\":\"%s\",\"order_id\":\"%s\"",
-	                       id, person_id(c, c->owner), gen_channel(c->channel), order_id));
+	                       id, person_id(c, c->owner), gen_channels[c->channel].id, order_id));
 	gen_customer_count(c, &scope_set, c->owner, at_ms, GEN_COMPLAINTS, 1);
 	if (draw_chance(c->g->draw, 700) && !gen_is_over(c->g, at_ms + 3 * MS_PER_HOUR))
 		gen_customer_send(c, "complaint.replied", at_ms + 3 * MS_PER_HOUR,
@@ -332,7 +332,7 @@ static void complain(struct gen_customer *c, const char *order_id, int64_t at_ms
 		gen_customer_count(c, &scope_set, c->owner, at_ms, GEN_COMPLAINTS_RESOLVED, 1);
 		state = "resolved";
 	}
-	expect_item(c, "complaints", id, state);
+	gen_expect_item(c, "complaints", id, state);
 }
 
 /* ---- customer journeys ------------------------------------------------------ */
@@ -431,7 +431,7 @@ void gen_customer_live(struct gen *g, unsigned number, int64_t at_ms)
 		return;
 	if (c.first_owner != NOBODY)
 		count_first_owner(&c);
-	expect_item(&c, "leads", c.lead_id, c.state);
+	gen_expect_item(&c, "leads", c.lead_id, c.state);
 	gen_lead_faults(&c, at_ms + 14 * MS_PER_DAY);
 }
 

@@ -51,6 +51,7 @@ void gen_customer_count(struct gen_customer *, const struct gen_scope_set *, int
                         int64_t at_ms, enum gen_figure, int64_t value);
 /* Appends a tab-separated line to the expected results. */
 void gen_customer_expect(struct gen_customer *, const char *kind, struct str rest);
+void gen_expect_item(struct gen_customer *, const char *list, const char *id, const char *state);
 
 /* Generates competing registrations of the customer, and possibly a partner's visit. */
 void gen_registrations(struct gen_customer *, int64_t at_ms);

@@ -6,8 +6,6 @@
 #include "common/base/must.h"
 #include "common/base/timestamp.h"
 
-#define MINUTE_MS (60 * MS_PER_SECOND)
-
 static unsigned day_of(int64_t at_ms)
 {
 	return (unsigned)(at_ms / MS_PER_DAY);
@@ -62,9 +60,8 @@ static void spread_move(struct gen *g, const struct gen_order *o, unsigned day,
 	spread(g, o, day, figure, after - before, parts);
 }
 
-/* A payment or refund: what moved, and the commissions on it. */
-static void move_money(struct gen *g, struct gen_order *o, int64_t at_ms, int64_t amount,
-                       bool refund, const char *event_id)
+void gen_order_move_money(struct gen *g, struct gen_order *o, int64_t at_ms, int64_t amount,
+                          bool refund, const char *event_id)
 {
 	int64_t net = o->collected - o->refunded, old[GEN_SPLITS_MOST], now[GEN_SPLITS_MOST];
 	int64_t moved[GEN_SPLITS_MOST] = { 0 }, commissions[GEN_SPLITS_MOST] = { 0 }, sum = 0;
@@ -146,7 +143,7 @@ static void choose_lines(struct gen *g, struct gen_order *o, struct buf *data)
 	for (unsigned i = 0; i < count; i++) {
 		unsigned product = (first + i * 5) % GEN_PRODUCTS, scope;
 		int64_t quantity = draw_between(g->draw, 1, 4);
-		int64_t price = gen_product_price(product) * draw_between(g->draw, 80, 100) / 100;
+		int64_t price = gen_products[product].price * draw_between(g->draw, 80, 100) / 100;
 
 		scope = g->company->products[product];
 		o->amount += quantity * price;
@@ -156,7 +153,7 @@ static void choose_lines(struct gen *g, struct gen_order *o, struct buf *data)
 		buf_printf(data,
 		           "%s{\"product_id\":\"%s\",\"quantity\":%" PRId64
 		           ",\"unit_price\":%" PRId64 "}",
-		           i ? "," : "\"lines\":[", gen_product(product), quantity, price);
+		           i ? "," : "\"lines\":[", gen_products[product].id, quantity, price);
 	}
 	buf_put_lit(data, "],");
 }
@@ -176,8 +173,7 @@ void gen_order_create(struct gen *g, struct gen_order *o, int64_t arrival_ms)
 	choose_lines(g, o, &data);
 	buf_printf(&data, "\"amount\":%" PRId64 ",\"currency\":\"CNY\"", o->amount);
 	gen_send(g->stream, arrival_ms, o->id,
-	         gen_event(g->stream, "order.created", o->id, o->at_ms, gen_stream_id(g->stream),
-	                   buf_str(&data)));
+	         gen_event(g->stream, "order.created", o->id, o->at_ms, NULL, buf_str(&data)));
 	count_one(g, o, day_of(o->at_ms), GEN_ORDERS);
 	spread_move(g, o, day_of(o->at_ms), GEN_ORDER_AMOUNT, 0, o->amount);
 }
@@ -187,8 +183,7 @@ void gen_order_create(struct gen *g, struct gen_order *o, int64_t arrival_ms)
 static void send(struct gen *g, struct gen_order *o, const char *type, int64_t at_ms,
                  struct str rest)
 {
-	gen_send(g->stream, at_ms, o->id,
-	         gen_event(g->stream, type, o->id, at_ms, gen_stream_id(g->stream), rest));
+	gen_send(g->stream, at_ms, o->id, gen_event(g->stream, type, o->id, at_ms, NULL, rest));
 }
 
 /* A part of what is subscribed, signed or granted. */
@@ -213,13 +208,13 @@ static void sign(struct gen *g, struct gen_order *o, int64_t at_ms)
 	if (draw_chance(g->draw, 400))
 		reach(g, o, "subscription.made", at_ms, GEN_SUBSCRIBED, GEN_SUBSCRIBED_AMOUNT,
 		      &o->subscribed, o->amount / 10);
-	reach(g, o, "contract.signed", at_ms + MINUTE_MS, GEN_SIGNED, GEN_SIGNED_AMOUNT,
+	reach(g, o, "contract.signed", at_ms + MS_PER_MINUTE, GEN_SIGNED, GEN_SIGNED_AMOUNT,
 	      &o->signed_amount, part);
 	if (part < o->amount)
-		reach(g, o, "contract.signed", at_ms + 2 * MINUTE_MS, GEN_SIGNED, GEN_SIGNED_AMOUNT,
-		      &o->signed_amount, o->amount - part);
+		reach(g, o, "contract.signed", at_ms + 2 * MS_PER_MINUTE, GEN_SIGNED,
+		      GEN_SIGNED_AMOUNT, &o->signed_amount, o->amount - part);
 	for (unsigned n = draw_chance(g->draw, 250) ? 1 + draw_below(g->draw, 2) : 0; n > 0; n--)
-		reach(g, o, "mortgage.granted", at_ms + (10 - n) * MINUTE_MS, GEN_MORTGAGED,
+		reach(g, o, "mortgage.granted", at_ms + (10 - n) * MS_PER_MINUTE, GEN_MORTGAGED,
 		      GEN_MORTGAGED_AMOUNT, &o->mortgaged, o->amount * 3 / 10);
 }
 
@@ -249,12 +244,6 @@ static void deliver(struct gen *g, struct gen_order *o, int64_t at_ms)
 		count_one(g, o, day_of(at_ms), GEN_DELIVERED_CORRECT);
 }
 
-void gen_order_overpay(struct gen *g, struct gen_order *o, int64_t at_ms, int64_t amount,
-                       const char *event_id)
-{
-	move_money(g, o, at_ms, amount, false, event_id);
-}
-
 void gen_order_pay(struct gen *g, struct gen_order *o, int64_t at_ms, int64_t arrival_ms,
                    int64_t amount)
 {
@@ -269,10 +258,10 @@ void gen_order_pay(struct gen *g, struct gen_order *o, int64_t at_ms, int64_t ar
 
 	must(o->payment_count < GEN_PAYMENTS_MOST);
 	gen_send(g->stream, arrival_ms, o->id, value);
-	o->payments[o->payment_count++] = (struct gen_payment){ id, amount, 0 };
-	move_money(g, o, at_ms, amount, false, event_id);
+	o->payments[o->payment_count++] = (struct gen_payment){ id, amount };
+	gen_order_move_money(g, o, at_ms, amount, false, event_id);
 	if (arrival_ms == at_ms)
-		gen_faults(g, o, at_ms, value);
+		gen_faults(g, o, at_ms, event_id);
 }
 
 /* Of the last payment. */
@@ -287,8 +276,7 @@ static void refund(struct gen *g, struct gen_order *o, int64_t at_ms, int64_t am
 	                                "\"payment_id\":\"%s\",\"refund_id\":\"%s-r1\","
 	                                "\"amount\":%" PRId64 ",\"currency\":\"CNY\"",
 	                                payment->id, payment->id, amount)));
-	payment->refunded += amount;
-	move_money(g, o, at_ms, amount, true, event_id);
+	gen_order_move_money(g, o, at_ms, amount, true, event_id);
 }
 
 /* A payment, perhaps with a refund, which now and then arrives before it. Returns the last time. */
@@ -296,7 +284,7 @@ static int64_t pay_and_refund(struct gen *g, struct gen_order *o, int64_t at_ms,
 {
 	bool back = draw_chance(g->draw, 20), overtaken = back && draw_chance(g->draw, 200);
 	int64_t back_ms = at_ms + draw_between(g->draw, 4 * MS_PER_HOUR, 6 * MS_PER_DAY);
-	int64_t arrival_ms = overtaken ? back_ms + MINUTE_MS : at_ms;
+	int64_t arrival_ms = overtaken ? back_ms + MS_PER_MINUTE : at_ms;
 
 	if (gen_is_over(g, arrival_ms))
 		return at_ms;
@@ -347,14 +335,14 @@ static void live(struct gen *g, struct gen_order *o)
 {
 	/* The gateway can be faster than the shop. */
 	bool late = draw_chance(g->draw, 20);
-	int64_t pay_ms = o->at_ms + draw_between(g->draw, 20 * MINUTE_MS, 2 * MS_PER_DAY);
-	int64_t arrival_ms = late ? pay_ms + 30 * MINUTE_MS : o->at_ms;
+	int64_t pay_ms = o->at_ms + draw_between(g->draw, 20 * MS_PER_MINUTE, 2 * MS_PER_DAY);
+	int64_t arrival_ms = late ? pay_ms + 30 * MS_PER_MINUTE : o->at_ms;
 
 	if (gen_is_over(g, arrival_ms))
 		return;
 	gen_order_create(g, o, arrival_ms);
 	if (draw_chance(g->draw, 300))
-		sign(g, o, o->at_ms + MINUTE_MS);
+		sign(g, o, o->at_ms + MS_PER_MINUTE);
 	if (draw_chance(g->draw, 25)) {
 		give_up(g, o, pay_ms);
 	} else {

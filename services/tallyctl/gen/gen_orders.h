@@ -16,7 +16,7 @@
 
 struct gen_payment {
 	const char *id;
-	int64_t amount, refunded;
+	int64_t amount;
 };
 
 struct gen_order {
@@ -61,9 +61,9 @@ void gen_order_pay(struct gen *, struct gen_order *, int64_t at_ms, int64_t arri
                    int64_t amount);
 void gen_order_close(struct gen *, const struct gen_order *);
 /* Puts bad records around a payment that was just made, as many as are due. */
-void gen_faults(struct gen *, struct gen_order *, int64_t at_ms, struct str payment);
-/* More than the order costs: it is collected and earns nothing. */
-void gen_order_overpay(struct gen *, struct gen_order *, int64_t at_ms, int64_t amount,
-                       const char *event_id);
+void gen_faults(struct gen *, struct gen_order *, int64_t at_ms, const char *event_id);
+/* Books a payment or refund and its commissions. An overpayment is collected and earns nothing. */
+void gen_order_move_money(struct gen *, struct gen_order *, int64_t at_ms, int64_t amount,
+                          bool refund, const char *event_id);
 
 #endif

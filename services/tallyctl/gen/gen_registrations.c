@@ -52,13 +52,11 @@ static void submit(struct registrations *c, int partner, const char *region, int
 	                  TEXT(customer,
 	                       "\"registration_id\":\"%s\",\"partner_id\":\"%s\","
 	                       "\"category\":\"home\",\"region_id\":\"%s\"",
-	                       id, gen_partner((unsigned)partner), region));
+	                       id, gen_partners[partner].id, region));
 	gen_customer_count(customer, &scope_set, NOBODY, at_ms, GEN_REGISTRATIONS, 1);
 	expect_decision(c, id, 1, reason ? "refused" : "granted", reason ? reason : "-");
 	if (reason) {
-		gen_customer_expect(
-			customer, "thing",
-			TEXT(customer, "%s\tregistrations\t%s\trefused", customer->key, id));
+		gen_expect_item(customer, "registrations", id, "refused");
 		return;
 	}
 	gen_customer_count(customer, &scope_set, NOBODY, at_ms, GEN_REGISTRATIONS_GRANTED, 1);
@@ -81,12 +79,8 @@ static void extend(struct registrations *c, int64_t at_ms)
 
 static void expect_final_state(struct registrations *c, const char *state)
 {
-	struct gen_customer *customer = c->customer;
-
 	if (c->holder != NOBODY)
-		gen_customer_expect(
-			customer, "thing",
-			TEXT(customer, "%s\tregistrations\t%s\t%s", customer->key, c->held, state));
+		gen_expect_item(c->customer, "registrations", c->held, state);
 	c->holder = NOBODY;
 }
 
@@ -116,21 +110,19 @@ static void visit(const struct registrations *c, int partner, int64_t at_ms)
 	gen_customer_send(customer, "visit.registered", at_ms,
 	                  TEXT(customer,
 	                       "\"visit_id\":\"%s\",\"channel_id\":\"%s\",\"partner_id\":\"%s\"",
-	                       id, gen_channel(DEALER), gen_partner((unsigned)partner)));
+	                       id, gen_channels[DEALER].id, gen_partners[partner].id));
 	gen_customer_count(customer, &scope_set, NOBODY, at_ms, GEN_VISITS_REGISTERED, 1);
-	gen_customer_expect(customer, "thing",
-	                    TEXT(customer, "%s\tvisits\t%s\tregistered", customer->key, id));
+	gen_expect_item(customer, "visits", id, "registered");
 	if (c->holder != NOBODY && c->holder != partner)
 		gen_customer_expect(customer, "alert", TEXT(customer, "claim_conflict/%s", id));
 }
 
 void gen_registrations(struct gen_customer *customer, int64_t at_ms)
 {
-	static const char *const regions[] = { "east", "south", "north" };
 	struct draw *draw = customer->g->draw;
 	struct registrations c = { .customer = customer, .holder = NOBODY };
 	int first = (int)draw_below(draw, GEN_PARTNERS), other = (first + 1) % GEN_PARTNERS;
-	const char *region = regions[draw_below(draw, 3)];
+	const char *region = gen_regions[draw_below(draw, GEN_REGIONS)].id;
 
 	submit(&c, first, region, at_ms);
 	if (draw_chance(draw, 400))

@@ -20,7 +20,6 @@ void gen_stream_init(struct gen_stream *s, struct gen_books *books, struct gen_n
 	};
 	arena_init(&s->scratch, SCRATCH_BYTES);
 	arena_init(&s->memory, SCRATCH_BYTES);
-	buf_init(&s->text, NULL);
 }
 
 void gen_stream_release(struct gen_stream *s)
@@ -53,16 +52,7 @@ static struct str time_text(struct gen_stream *s, int64_t at_ms, bool gateway)
 struct str gen_event(struct gen_stream *s, const char *type, const char *order_id, int64_t at_ms,
                      const char *id, struct str rest)
 {
-	bool gateway = str_starts(str_from_c(type), STR("payment."));
-	struct str time = time_text(s, at_ms, gateway);
-
-	s->last_ms = at_ms > s->last_ms ? at_ms : s->last_ms;
-	return arena_printf(&s->scratch,
-	                    "{\"specversion\":\"1.0\",\"id\":\"%s\",\"source\":\"/%s\","
-	                    "\"type\":\"%s\",\"subject\":\"%s\",\"time\":\"%.*s\","
-	                    "\"data\":{\"order_id\":\"%s\",%.*s}}",
-	                    id, gateway ? "gateway" : "shop", type, order_id, STR_ARG(time),
-	                    order_id, STR_ARG(rest));
+	return gen_keyed_event(s, type, "order_id", order_id, at_ms, id, rest);
 }
 
 struct str gen_time(struct gen_stream *s, int64_t at_ms)
@@ -73,21 +63,34 @@ struct str gen_time(struct gen_stream *s, int64_t at_ms)
 struct str gen_keyed_event(struct gen_stream *s, const char *type, const char *name,
                            const char *key, int64_t at_ms, const char *id, struct str rest)
 {
-	struct str time = time_text(s, at_ms, false);
+	bool gateway = str_starts(str_from_c(type), STR("payment."));
+	const char *source = gateway                           ? "gateway"
+	                     : strcmp(name, "order_id") == 0   ? "shop"
+	                     : strcmp(name, "balance_id") == 0 ? "erp"
+	                                                       : "crm";
+	struct str time = time_text(s, at_ms, gateway);
 
 	s->last_ms = at_ms > s->last_ms ? at_ms : s->last_ms;
 	return arena_printf(&s->scratch,
 	                    "{\"specversion\":\"1.0\",\"id\":\"%s\",\"source\":\"/%s\","
 	                    "\"type\":\"%s\",\"subject\":\"%s\",\"time\":\"%.*s\","
 	                    "\"data\":{\"%s\":\"%s\"%s%.*s}}",
-	                    id, strcmp(name, "balance_id") == 0 ? "erp" : "crm", type, key,
-	                    STR_ARG(time), name, key, rest.len ? "," : "", STR_ARG(rest));
+	                    id ? id : gen_stream_id(s), source, type, key, STR_ARG(time), name, key,
+	                    rest.len ? "," : "", STR_ARG(rest));
 }
 
 struct str gen_lead_event(struct gen_stream *s, const char *type, const char *customer_key,
                           int64_t at_ms, const char *id, struct str rest)
 {
 	return gen_keyed_event(s, type, "customer_key", customer_key, at_ms, id, rest);
+}
+
+struct str gen_replace(struct gen_stream *s, struct str text, const char *find, const char *with)
+{
+	const char *at = strstr(text.ptr, find);
+
+	return arena_printf(&s->scratch, "%.*s%s%s", (int)(at - text.ptr), text.ptr, with,
+	                    at + strlen(find));
 }
 
 static void put(struct gen_stream *s, int64_t arrival_ms, const char *key, struct str value,

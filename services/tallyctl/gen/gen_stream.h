@@ -40,7 +40,8 @@ void gen_stream_init(struct gen_stream *, struct gen_books *, struct gen_notes *
 void gen_stream_release(struct gen_stream *);
 /* "e-0000001", in the scratch arena. */
 const char *gen_stream_id(struct gen_stream *);
-/* An event's value, in the scratch arena; `rest` is its data behind order_id. */
+/* An event's value, in the scratch arena; `rest` is its data behind order_id. If `id` is NULL, the
+ * event gets the next ID. */
 struct str gen_event(struct gen_stream *, const char *type, const char *order_id, int64_t at_ms,
                      const char *id, struct str rest);
 /* The same of a customer; `rest` is what stands behind customer_key. */
@@ -49,6 +50,8 @@ struct str gen_lead_event(struct gen_stream *, const char *type, const char *cus
 /* The same of a campaign, cost or balance: `name` is that of the field with the key. */
 struct str gen_keyed_event(struct gen_stream *, const char *type, const char *name, const char *key,
                            int64_t at_ms, const char *id, struct str rest);
+/* Replaces the first occurrence of `find` in a text that ends with a NUL. */
+struct str gen_replace(struct gen_stream *, struct str text, const char *find, const char *with);
 /* The instant as the company writes it, in the scratch arena. */
 struct str gen_time(struct gen_stream *, int64_t at_ms);
 /* A record that is taken; now and then it comes twice. */
