@@ -30,6 +30,12 @@ static void put_text(struct buf *out, const char *text)
 	}
 }
 
+static void put_line(struct buf *out, const char *text)
+{
+	put_text(out, text);
+	buf_put_char(out, '\n');
+}
+
 static void put_font(struct buf *out, char font, const char *text)
 {
 	buf_printf(out, "\\f%c", font);
@@ -46,8 +52,7 @@ static void put_head(struct buf *out, const char *title, char section, const cha
 	buf_put_lit(out, ".SH NAME\n");
 	put_text(out, name);
 	buf_put_lit(out, " \\- ");
-	put_text(out, words);
-	buf_put_char(out, '\n');
+	put_line(out, words);
 }
 
 static void put_flags(struct buf *out, const struct flag *flags)
@@ -60,13 +65,13 @@ static void put_flags(struct buf *out, const struct flag *flags)
 			put_font(out, 'I', flags->value_name);
 		}
 		buf_put_char(out, '\n');
-		put_text(out, flags->words);
-		buf_put_char(out, '\n');
+		put_line(out, flags->words);
 	}
 }
 
-static void put_configuration(struct buf *out)
+static void put_common_options(struct buf *out)
 {
+	put_flags(out, command_line_flags);
 	buf_put_lit(out, ".SH CONFIGURATION\n"
 	                 "Every option of\n"
 	                 ".BR tallyworks.conf (5)\n"
@@ -78,19 +83,12 @@ static void put_configuration(struct buf *out)
 
 static void put_exits(struct buf *out)
 {
-#define EXIT_ROW(code, words, status) { words, status },
-	static const struct {
-		const char *words;
-		int status;
-	} exits[] = { RC_CODES(EXIT_ROW) };
-#undef EXIT_ROW
-
 	buf_put_lit(out, ".SH EXIT STATUS\nThose of sysexits(3).\n");
-	for (size_t i = 0; i < sizeof(exits) / sizeof(exits[0]); i++) {
-		buf_printf(out, ".TP\n.B %d\n", exits[i].status);
-		put_text(out, exits[i].words);
-		buf_put_char(out, '\n');
-	}
+#define PUT_EXIT(code, words, status)            \
+	buf_printf(out, ".TP\n.B %d\n", status); \
+	put_line(out, words);
+	RC_CODES(PUT_EXIT)
+#undef PUT_EXIT
 }
 
 /* ---- tallyctl.1 ----------------------------------------------------------------- */
@@ -100,8 +98,7 @@ static void put_paragraph(struct buf *out, const char *label, const char *text)
 	if (!text)
 		return;
 	buf_printf(out, ".PP\n.B %s:\n", label);
-	put_text(out, text);
-	buf_put_char(out, '\n');
+	put_line(out, text);
 }
 
 static void print_tallyctl(struct buf *out)
@@ -125,16 +122,14 @@ static void print_tallyctl(struct buf *out)
 			put_text(out, command->arguments);
 		}
 		buf_put_char(out, '\n');
-		put_text(out, command->description);
-		buf_put_char(out, '\n');
+		put_line(out, command->description);
 		put_paragraph(out, "Irreversible", command->irreversible);
 		put_paragraph(out, "Required", command->required);
 		put_paragraph(out, "Example", command->example);
 		put_flags(out, command->flags);
 	}
 	buf_put_lit(out, ".SH OPTIONS OF ALL COMMANDS\n");
-	put_flags(out, command_line_flags);
-	put_configuration(out);
+	put_common_options(out);
 	put_exits(out);
 	buf_put_lit(out, ".SH SEE ALSO\n.BR tallyworks.conf (5)");
 	for (unsigned w = 0; workers[w]; w++) {
@@ -185,8 +180,7 @@ static void print_worker(const struct worker *worker, struct buf *out)
 	put_topics(worker, out);
 	buf_put_lit(out, ".SH OPTIONS\n");
 	put_flags(out, host_flags);
-	put_flags(out, command_line_flags);
-	put_configuration(out);
+	put_common_options(out);
 	buf_put_lit(out,
 	            ".SH SIGNALS\n"
 	            "SIGTERM and SIGINT start a graceful shutdown, limited by drain.timeout.ms. A "
@@ -212,8 +206,7 @@ static void print_dashboard(struct buf *out)
 	                 "can redrive dead letters and respond to alerts. An address other than "
 	                 "loopback requires http.token.file.\n"
 	                 ".SH OPTIONS\n");
-	put_flags(out, command_line_flags);
-	put_configuration(out);
+	put_common_options(out);
 	put_exits(out);
 	buf_put_lit(out, ".SH SEE ALSO\n.BR tallyctl (1),\n.BR tallyworks.conf (5)\n");
 }
@@ -229,8 +222,7 @@ static void print_notify(struct buf *out)
 	                 "one process per installation. The manual describes the file under "
 	                 "Notifications.\n.SH OPTIONS\n");
 	put_flags(out, notifier_flags);
-	put_flags(out, command_line_flags);
-	put_configuration(out);
+	put_common_options(out);
 	put_exits(out);
 	buf_put_lit(out, ".SH SEE ALSO\n.BR tallyctl (1),\n.BR tallyworks.conf (5)\n");
 }

@@ -35,20 +35,21 @@ static void put_cell(struct buf *out, const char *text)
 	}
 }
 
-static void put_row(struct buf *out, const char *const *cells, unsigned count)
+/* `quote` surrounds the first cell. */
+static void put_row(struct buf *out, const char *quote, const char *const *cells, unsigned count)
 {
 	buf_put_char(out, '|');
 	for (unsigned i = 0; i < count; i++) {
-		buf_put_char(out, ' ');
+		buf_printf(out, " %s", i ? "" : quote);
 		put_cell(out, cells[i] ? cells[i] : "");
-		buf_put_lit(out, " |");
+		buf_printf(out, "%s |", i ? "" : quote);
 	}
 	buf_put_char(out, '\n');
 }
 
-#define ROW(out, ...)                                        \
-	put_row((out), (const char *const[]){ __VA_ARGS__ }, \
-	        sizeof((const char *const[]){ __VA_ARGS__ }) / sizeof(const char *))
+#define CELLS(...) (const char *[]){ __VA_ARGS__ }, ARRAY_LENGTH(((const char *[]){ __VA_ARGS__ }))
+#define ROW(out, ...) put_row((out), "", CELLS(__VA_ARGS__))
+#define CODE_ROW(out, ...) put_row((out), "`", CELLS(__VA_ARGS__))
 
 /* ---- docs/reference/log-events.md ---- */
 
@@ -68,12 +69,8 @@ static void print_logs(struct buf *out)
 		LOG_PER_SECOND);
 	ROW(out, "event", "level", "meaning");
 	ROW(out, "---", "---", "---");
-	for (const struct log_event *event = log_events; event->name; event++) {
-		char name[64];
-
-		snprintf(name, sizeof(name), "`%s`", event->name);
-		ROW(out, name, levels[event->level], event->words);
-	}
+	for (const struct log_event *event = log_events; event->name; event++)
+		CODE_ROW(out, event->name, levels[event->level], event->words);
 }
 
 /* ---- docs/reference/errors.md ---- */
@@ -154,35 +151,25 @@ static void print_reasons(struct buf *out)
 	ROW(out, "---", "---", "---", "---");
 	for (enum reason reason = REASON_NONE + 1; reason < REASON_COUNT; reason++) {
 		const char *healing = reason_healing(reason);
-		char code[64], redrive[200] = "No.";
+		char redrive[200] = "No.";
 
 		must(advice[reason]);
-		snprintf(code, sizeof(code), "`%s`", reason_code(reason));
 		if (reason == REASON_WRONG_PARTITION)
 			snprintf(redrive, sizeof(redrive), "Yes. It uses the correct partition.");
 		else if (healing)
 			snprintf(redrive, sizeof(redrive), "Yes, if %s.", healing);
-		ROW(out, code, reason_description(reason), advice[reason], redrive);
+		CODE_ROW(out, reason_code(reason), reason_description(reason), advice[reason],
+		         redrive);
 	}
 }
 
 static void print_exits(struct buf *out)
 {
-#define EXIT_ROW(code, words, status) { #code, words, status },
-	static const struct {
-		const char *code, *words;
-		int status;
-	} exits[] = { RC_CODES(EXIT_ROW) };
-#undef EXIT_ROW
-
 	ROW(out, "status", "meaning");
 	ROW(out, "---", "---");
-	for (size_t i = 0; i < sizeof(exits) / sizeof(exits[0]); i++) {
-		char status[16];
-
-		snprintf(status, sizeof(status), "%d", exits[i].status);
-		ROW(out, status, exits[i].words);
-	}
+#define EXIT_ROW(code, words, status) ROW(out, #status, words);
+	RC_CODES(EXIT_ROW)
+#undef EXIT_ROW
 }
 
 static void print_errors(struct buf *out)
@@ -441,12 +428,8 @@ static void print_own_keys(struct buf *out)
 		buf_put_char(out, '\n');
 		ROW(out, "field", "type", "unit", "meaning");
 		ROW(out, "---", "---", "---", "---");
-		for (const struct redis_field *field = key->fields; field->name.ptr; field++) {
-			char name[64];
-
-			snprintf(name, sizeof(name), "`%.*s`", STR_ARG(field->name));
-			ROW(out, name, field->type, field->unit, field->words);
-		}
+		for (const struct redis_field *field = key->fields; field->name.ptr; field++)
+			CODE_ROW(out, field->name.ptr, field->type, field->unit, field->words);
 	}
 }
 
@@ -627,17 +610,16 @@ static void put_topic_table(const struct topology *topology, struct buf *out)
 	ROW(out, "---", "---", "---", "---", "---", "---", "---");
 	for (unsigned i = 0; i < topology->count; i++) {
 		const struct topic *topic = &topology->topics[i];
-		char name[128], key[64], retention[64];
+		char key[64], retention[64];
 
-		snprintf(name, sizeof(name), "`%s`", topic->name);
 		snprintf(key, sizeof(key), "`%s`", key_of(topic));
 		snprintf(retention, sizeof(retention), "%s, %s",
 		         topic_settings[1].values[topic->role],
 		         topic_settings[2].values[topic->role]);
-		ROW(out, name, role_words(topic->role), key,
-		    topic_partitions(topic, 8) == 1 ? "1" : "8",
-		    topic_settings[0].values[topic->role], retention,
-		    topic_settings[3].values[topic->role]);
+		CODE_ROW(out, topic->name, role_words(topic->role), key,
+		         topic_partitions(topic, 8) == 1 ? "1" : "8",
+		         topic_settings[0].values[topic->role], retention,
+		         topic_settings[3].values[topic->role]);
 	}
 }
 
@@ -684,12 +666,8 @@ static void print_topics(struct buf *out)
 	buf_put_lit(out, "\n## Headers\n\n");
 	ROW(out, "header", "on", "meaning");
 	ROW(out, "---", "---", "---");
-	for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++) {
-		char name[64];
-
-		snprintf(name, sizeof(name), "`%s`", headers[i].name);
-		ROW(out, name, headers[i].where, headers[i].words);
-	}
+	for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)
+		CODE_ROW(out, headers[i].name, headers[i].where, headers[i].words);
 }
 
 /* ---- all pages ---------------------------------------------------------------- */
