@@ -3,7 +3,7 @@
  * Does tallyctl verify compare sums as they are, and say so where they are too large for that? Does
  * it know whose a message is where several workers write, and what compaction may leave?
  */
-#include "services/tallyctl/verify/verify.h"
+#include "services/tallyctl/verify/verify_keys.h"
 
 #include "events.h"
 #include "services/workers.h"
@@ -191,11 +191,30 @@ static void a_block_is_known_by_its_kind(void **state)
 	                 OUTPUT_EVENT);
 }
 
+static void a_value_removed_on_both_sides_is_equal(void **state)
+{
+	struct subject timers = { .ask = { STR("due:orders:0"), REDIS_SCORES } };
+	struct str absent = str_of(NULL, 0);
+	struct fixture *f = begin();
+
+	(void)state;
+	f->config.redis_prefix = "x:";
+	subject_compare(&f->audit, &timers, 0, STR("o-1"), absent, absent);
+	assert_int_equal(f->verify.count, 0);
+	subject_compare(&f->audit, &timers, 0, STR("o-1"), absent, STR("5"));
+	subject_compare(&f->audit, &timers, 0, STR("o-1"), STR(""), absent);
+	assert_int_equal(f->verify.count, 2);
+	assert_int_equal(f->differences[0].kind, MISSING);
+	assert_int_equal(f->differences[1].kind, EXTRA);
+	audit_release(&f->audit);
+}
+
 static const struct CMUnitTest tests[] = {
 	WITH_ARENA(sums_beyond_64_bits_are_told),
 	WITH_ARENA(only_the_last_of_a_key_must_be_there),
 	WITH_ARENA(a_key_without_its_last_is_told),
 	WITH_ARENA(a_block_is_known_by_its_kind),
+	WITH_ARENA(a_value_removed_on_both_sides_is_equal),
 };
 
 TESTING_MAIN(tests)

@@ -200,7 +200,8 @@ void subject_compare(struct audit *a, const struct subject *s, int32_t partition
 {
 	size_t at = 0;
 
-	if (found.ptr && made.ptr && str_eq(found, made))
+	/* Both are absent if a worker has removed the value since the keys were listed. */
+	if (!found.ptr == !made.ptr && str_eq(found, made))
 		return;
 	while (found.ptr && made.ptr && at < found.len && at < made.len &&
 	       found.ptr[at] == made.ptr[at])
