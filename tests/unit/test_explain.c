@@ -45,6 +45,8 @@ static void rates_are_percents(void **state)
 	is(rate_text(&arena, 32500), "3.25 %");
 	is(rate_text(&arena, 1), "0.0001 %");
 	is(rate_text(&arena, 1000000), "100 %");
+	is(rate_text(&arena, -123400), "-12.34 %");
+	is(rate_text(&arena, -5000), "-0.5 %");
 }
 
 /* Three payees, weights 3, 2, 2; the order's net moves; the first payee at 3.25 %. */

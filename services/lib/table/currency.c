@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/table/currency.h"
 
-#include <inttypes.h>
-
 static struct str format_number(struct arena *arena, int64_t value, unsigned decimals, bool grouped)
 {
 	unsigned digits = 0;
@@ -43,8 +41,7 @@ struct str fixed_point_text(struct arena *arena, int64_t value, unsigned decimal
 
 struct str rate_text(struct arena *arena, int64_t rate_ppm)
 {
-	struct str text =
-		arena_printf(arena, "%" PRId64 ".%04" PRId64, rate_ppm / 10000, rate_ppm % 10000);
+	struct str text = fixed_point_text(arena, rate_ppm, 4);
 
 	while (text.ptr[text.len - 1] == '0')
 		text.len--;
