@@ -64,10 +64,9 @@ static void end_element(void *self, struct str name)
 struct rc xlsx_count_rows(struct zip *zip, const char *part, size_t *rows)
 {
 	struct row_counter counter = { 0 };
-	struct xml_reader reader = { &counter, begin_element, end_element, NULL };
-	bool exists;
 
-	TRY(xlsx_read(zip, part, &reader, &exists));
+	TRY(xlsx_read(zip, part,
+	              (struct xml_reader){ &counter, begin_element, end_element, NULL }));
 	*rows = counter.rows;
 	return OK;
 }

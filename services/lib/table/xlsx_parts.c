@@ -57,38 +57,40 @@ size_t xlsx_uncompressed_size(struct str bytes, size_t max_bytes)
 	return total;
 }
 
-struct str xml_attribute(const char **attributes, const char *name)
+bool xlsx_has_part(struct zip *zip, const char *name)
 {
-	for (; *attributes; attributes += 2) {
-		const char *colon = strrchr(attributes[0], ':');
-
-		if (strcmp(colon ? colon + 1 : attributes[0], name) == 0)
-			return str_from_c(attributes[1]);
-	}
-	return STR("");
+	return zip_name_locate(zip, name, ZIP_FL_NOCASE) >= 0;
 }
 
 /* ---- XML ------------------------------------------------------------------------------ */
 
-static struct str local_name(const char *name)
+static const char *local_name(const char *name)
 {
 	const char *colon = strrchr(name, ':');
 
-	return str_from_c(colon ? colon + 1 : name);
+	return colon ? colon + 1 : name;
+}
+
+struct str xml_attribute(const char **attributes, const char *name)
+{
+	for (; *attributes; attributes += 2)
+		if (strcmp(local_name(attributes[0]), name) == 0)
+			return str_from_c(attributes[1]);
+	return STR("");
 }
 
 static void begin(void *reader, const char *name, const char **attributes)
 {
 	const struct xml_reader *r = reader;
 
-	r->begin(r->self, local_name(name), attributes);
+	r->begin(r->self, str_from_c(local_name(name)), attributes);
 }
 
 static void end(void *reader, const char *name)
 {
 	const struct xml_reader *r = reader;
 
-	r->end(r->self, local_name(name));
+	r->end(r->self, str_from_c(local_name(name)));
 }
 
 static void text(void *reader, const char *bytes, int len)
@@ -129,16 +131,13 @@ static struct rc parse(struct zip_file *file, const char *name, XML_Parser parse
 	}
 }
 
-struct rc xlsx_read(struct zip *zip, const char *name, const struct xml_reader *reader,
-                    bool *exists)
+struct rc xlsx_read(struct zip *zip, const char *name, struct xml_reader reader)
 {
 	struct zip_file *file = zip_fopen(zip, name, ZIP_FL_NOCASE);
-	struct xml_reader copy = *reader;
 	XML_Parser parser;
 	zip_stat_t part;
 	struct rc rc;
 
-	*exists = file != NULL;
 	if (!file)
 		return zip_error_code_zip(zip_get_error(zip)) == ZIP_ER_NOENT
 		               ? OK
@@ -146,9 +145,9 @@ struct rc xlsx_read(struct zip *zip, const char *name, const struct xml_reader *
 	parser = XML_ParserCreate(NULL);
 	if (!parser)
 		memory_out(0);
-	XML_SetUserData(parser, &copy);
-	XML_SetElementHandler(parser, begin, end);
-	if (reader->text)
+	XML_SetUserData(parser, &reader);
+	XML_SetElementHandler(parser, begin, reader.end ? end : NULL);
+	if (reader.text)
 		XML_SetCharacterDataHandler(parser, text);
 	if (zip_stat(zip, name, ZIP_FL_NOCASE, &part) == 0 && part.size > MAX_PART_BYTES)
 		rc = too_large(name);
@@ -195,32 +194,22 @@ static void begin_relation(void *self, struct str name, const char **attributes)
 	};
 }
 
-static void end_relation(void *self, struct str name)
-{
-	(void)self;
-	(void)name;
-}
-
 struct rc xlsx_relations_read(struct zip *zip, const char *part, struct arena *memory,
                               struct xlsx_relations *out)
 {
 	struct str path = str_from_c(part), file = last_word(path);
 	struct relation_reader r = { out, str_of(path.ptr, path.len - file.len) };
-	struct xml_reader reader = { &r, begin_relation, end_relation, NULL };
-	bool exists;
+	struct str name =
+		arena_printf(memory, "%.*s_rels/%.*s.rels", STR_ARG(r.folder), STR_ARG(file));
 
 	*out = (struct xlsx_relations){ .memory = memory };
-	return xlsx_read(
-		zip,
-		arena_printf(memory, "%.*s_rels/%.*s.rels", STR_ARG(r.folder), STR_ARG(file)).ptr,
-		&reader, &exists);
+	return xlsx_read(zip, name.ptr, (struct xml_reader){ &r, .begin = begin_relation });
 }
 
 const char *xlsx_related(const struct xlsx_relations *relations, const char *type,
                          const char *fallback)
 {
-	for (unsigned i = 0; i < relations->count; i++)
-		if (str_eq_c(relations->items[i].type, type))
-			return relations->items[i].part;
-	return fallback;
+	const struct xlsx_relation *found = FIND_BY(*relations, type, str_from_c(type));
+
+	return found ? found->part : fallback;
 }

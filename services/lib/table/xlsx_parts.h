@@ -16,8 +16,8 @@ struct zip;
 struct xml_reader {
 	void *self;
 	void (*begin)(void *self, struct str name, const char **attributes);
+	/* These two callbacks are optional. One text can arrive in several pieces. */
 	void (*end)(void *self, struct str name);
-	/* This optional callback can receive one text in several pieces. */
 	void (*text)(void *self, struct str text);
 };
 
@@ -27,8 +27,9 @@ void xlsx_close(struct zip *);
 /* Decompresses all parts, because their declared sizes may be false, and stops once the total
  * exceeds max_bytes. Returns 0 if the bytes are not a ZIP archive. */
 size_t xlsx_uncompressed_size(struct str bytes, size_t max_bytes);
-/* Parses a part. A missing part is not an error, but sets *exists to false. */
-struct rc xlsx_read(struct zip *, const char *name, const struct xml_reader *, bool *exists);
+bool xlsx_has_part(struct zip *, const char *name);
+/* Parses a part. A missing part is not an error. */
+struct rc xlsx_read(struct zip *, const char *name, struct xml_reader);
 /* Returns an attribute's value, or "". */
 struct str xml_attribute(const char **attributes, const char *name);
 

@@ -30,7 +30,7 @@ struct workbook {
 	struct sheet *sheets;
 	struct str relations[MAX_SHEETS]; /* The relationship ID of each sheet. */
 	unsigned count;
-	struct xlsx_strings strings;
+	struct str_list strings;
 	struct xlsx_styles styles;
 	/* The remaining fields describe the sheet being read. */
 	struct sheet *sheet;
@@ -45,14 +45,9 @@ struct workbook {
 	const char *error;
 };
 
-static bool is(struct str name, const char *wanted)
-{
-	return str_eq_c(name, wanted);
-}
-
 static bool is_true(struct str value)
 {
-	return is(value, "1") || is(value, "true");
+	return str_eq_c(value, "1") || str_eq_c(value, "true");
 }
 
 static int64_t number_in(const char **attributes, const char *name, int64_t fallback)
@@ -62,12 +57,6 @@ static int64_t number_in(const char **attributes, const char *name, int64_t fall
 	return str_to_i64(xml_attribute(attributes, name), &value) ? value : fallback;
 }
 
-static void ignore_end(void *self, struct str name)
-{
-	(void)self;
-	(void)name;
-}
-
 /* ---- which sheets there are ----------------------------------------------------------- */
 
 static void begin_workbook(void *self, struct str name, const char **attributes)
@@ -75,11 +64,11 @@ static void begin_workbook(void *self, struct str name, const char **attributes)
 	struct workbook *w = self;
 	struct str state = xml_attribute(attributes, "state");
 
-	if (is(name, "workbookPr"))
+	if (str_eq_c(name, "workbookPr"))
 		w->from_1904 = is_true(xml_attribute(attributes, "date1904"));
-	if (is(name, "calcPr"))
+	if (str_eq_c(name, "calcPr"))
 		w->to_calculate = is_true(xml_attribute(attributes, "fullCalcOnLoad"));
-	if (!is(name, "sheet") || is(state, "hidden") || is(state, "veryHidden"))
+	if (!str_eq_c(name, "sheet") || str_eq_c(state, "hidden") || str_eq_c(state, "veryHidden"))
 		return;
 	if (w->count == MAX_SHEETS) {
 		w->error = "more than 256 sheets: split the file";
@@ -194,7 +183,7 @@ static struct sheet_cell *put_text(struct workbook *w, struct str text)
 /* An empty string result has the type "str", which distinguishes it from a missing result. */
 static bool is_uncalculated(const struct workbook *w)
 {
-	return w->has_formula && (w->to_calculate || (!w->text.len && !is(w->type, "str")));
+	return w->has_formula && (w->to_calculate || (!w->text.len && !str_eq_c(w->type, "str")));
 }
 
 static void put_cell(struct workbook *w)
@@ -207,12 +196,12 @@ static void put_cell(struct workbook *w)
 
 	if (uncalculated)
 		text = arena_printf(&w->row_memory, "=%.*s", STR_ARG(buf_str(&w->formula)));
-	else if (is(w->type, "s"))
+	else if (str_eq_c(w->type, "s"))
 		text = str_to_i64(text, &n) && n >= 0 && n < w->strings.count ? w->strings.items[n]
 		                                                              : STR("");
-	else if (is(w->type, "b"))
-		text = is(text, "1") ? STR("true") : STR("false");
-	else if (w->type.len && !is(w->type, "n"))
+	else if (str_eq_c(w->type, "b"))
+		text = str_eq_c(text, "1") ? STR("true") : STR("false");
+	else if (w->type.len && !str_eq_c(w->type, "n"))
 		text = xlsx_unescape(text, &w->row_memory);
 	else if (text.len && put_number(w, text, &is_number, &written))
 		text = buf_str(&written);
@@ -256,9 +245,9 @@ static void begin_cell(void *self, struct str name, const char **attributes)
 {
 	struct workbook *w = self;
 
-	if (is(name, "row")) {
+	if (str_eq_c(name, "row")) {
 		begin_row(w, attributes);
-	} else if (is(name, "c")) {
+	} else if (str_eq_c(name, "c")) {
 		int64_t style = number_in(attributes, "s", 0);
 
 		w->column = column_of(xml_attribute(attributes, "r"), w->column, NULL);
@@ -268,16 +257,16 @@ static void begin_cell(void *self, struct str name, const char **attributes)
 		w->has_formula = false;
 		buf_clear(&w->text);
 		buf_clear(&w->formula);
-	} else if (is(name, "rPh")) {
+	} else if (str_eq_c(name, "rPh")) {
 		w->in_phonetic = true;
-	} else if (is(name, "mergeCell")) {
+	} else if (str_eq_c(name, "mergeCell")) {
 		finish_row(w);
 		merge(w, xml_attribute(attributes, "ref"));
 	}
-	w->has_formula |= is(name, "f");
-	w->into = is(name, "f")                                         ? &w->formula
-	          : (is(name, "v") || is(name, "t")) && !w->in_phonetic ? &w->text
-	                                                                : NULL;
+	w->has_formula |= str_eq_c(name, "f");
+	w->into = str_eq_c(name, "f")                                               ? &w->formula
+	          : (str_eq_c(name, "v") || str_eq_c(name, "t")) && !w->in_phonetic ? &w->text
+	                                                                            : NULL;
 }
 
 static void end_cell(void *self, struct str name)
@@ -285,9 +274,9 @@ static void end_cell(void *self, struct str name)
 	struct workbook *w = self;
 
 	w->into = NULL;
-	if (is(name, "rPh"))
+	if (str_eq_c(name, "rPh"))
 		w->in_phonetic = false;
-	if (!is(name, "c") || w->error)
+	if (!str_eq_c(name, "c") || w->error)
 		return;
 	put_cell(w);
 	w->column++;
@@ -333,26 +322,16 @@ static void merge(struct workbook *w, struct str range)
 
 /* ---- the workbook --------------------------------------------------------------------- */
 
-/* Returns NULL if the workbook has no part for this sheet. */
-static const char *sheet_part(const struct workbook *w, const struct xlsx_relations *relations,
-                              unsigned sheet)
-{
-	for (unsigned r = 0; r < relations->count; r++)
-		if (str_eq(relations->items[r].id, w->relations[sheet]))
-			return relations->items[r].part;
-	return NULL;
-}
-
 static struct rc check_size(const struct workbook *w, const struct xlsx_relations *relations)
 {
 	if (w->error)
 		return rc_fail(RC_DATA, "%s", w->error);
 	for (unsigned i = 0; i < w->count; i++) {
-		const char *part = sheet_part(w, relations, i);
+		const struct xlsx_relation *related = FIND_BY(*relations, id, w->relations[i]);
 		size_t rows = 0;
 
-		if (part)
-			TRY(xlsx_count_rows(w->zip, part, &rows));
+		if (related)
+			TRY(xlsx_count_rows(w->zip, related->part, &rows));
 		TRY(row_limit_check(rows));
 		w->sheets[i].capacity = (unsigned)rows;
 	}
@@ -362,17 +341,16 @@ static struct rc check_size(const struct workbook *w, const struct xlsx_relation
 static struct rc read_sheets(struct workbook *w, const struct xlsx_relations *relations)
 {
 	struct xml_reader cells = { w, begin_cell, end_cell, take_text };
-	bool exists;
 
 	for (unsigned i = 0; i < w->count; i++) {
-		const char *part = sheet_part(w, relations, i);
+		const struct xlsx_relation *related = FIND_BY(*relations, id, w->relations[i]);
 
 		w->sheet = &w->sheets[i];
 		w->sheet->rows =
 			arena_alloc(w->memory, w->sheet->capacity * sizeof(struct sheet_row));
 		w->row_number = 0;
-		if (part)
-			TRY(xlsx_read(w->zip, part, &cells, &exists));
+		if (related)
+			TRY(xlsx_read(w->zip, related->part, cells));
 		finish_row(w);
 		if (w->error)
 			return rc_fail(RC_DATA, "sheet %.*s: %s", STR_ARG(w->sheet->name),
@@ -383,18 +361,14 @@ static struct rc read_sheets(struct workbook *w, const struct xlsx_relations *re
 
 static struct rc read_parts(struct workbook *w)
 {
-	struct xml_reader workbook = { w, begin_workbook, ignore_end, NULL };
 	struct xlsx_relations relations;
 	const char *part;
-	bool exists;
 
 	TRY(xlsx_relations_read(w->zip, "", w->memory, &relations));
 	part = xlsx_related(&relations, "officeDocument", "xl/workbook.xml");
-	if (!str_ends(str_from_c(part), STR(".xml")))
+	if (!str_ends(str_from_c(part), STR(".xml")) || !xlsx_has_part(w->zip, part))
 		return rc_fail(RC_DATA, "not an Excel workbook: save it as .xlsx or as CSV");
-	TRY(xlsx_read(w->zip, part, &workbook, &exists));
-	if (!exists)
-		return rc_fail(RC_DATA, "not an Excel workbook: save it as .xlsx or as CSV");
+	TRY(xlsx_read(w->zip, part, (struct xml_reader){ w, .begin = begin_workbook }));
 	TRY(xlsx_relations_read(w->zip, part, w->memory, &relations));
 	TRY(check_size(w, &relations));
 	TRY(xlsx_strings_read(w->zip,
@@ -413,8 +387,6 @@ struct rc xlsx_sheets_read_packed(struct str bytes, struct arena *memory, struct
 
 	w->memory = memory;
 	w->sheets = arena_zalloc(memory, MAX_SHEETS * sizeof(*w->sheets));
-	buf_init(&w->text, NULL);
-	buf_init(&w->formula, NULL);
 	TRY(xlsx_open(bytes, &w->zip));
 	arena_init(&w->row_memory, SCRATCH_BYTES);
 	arena_init(&w->string_memory, SCRATCH_BYTES);

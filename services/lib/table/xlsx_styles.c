@@ -13,28 +13,28 @@
 /* One token of a number format. */
 struct token {
 	enum { TOKEN_CODE, TOKEN_TEXT, TOKEN_IGNORED } kind;
+	char first; /* The code itself, or the character that introduces the text. */
 	struct str text;
-	size_t len;
 };
 
 /* Quotes and backslashes mark literal text, and brackets hold a colour or locale. The characters
  * _ and * add padding. */
-static struct token next_token(struct str code)
+static struct token take_token(struct str *code)
 {
-	char c = code.ptr[0];
-	size_t end;
+	char c = code->ptr[0];
+	struct str rest = str_from(*code, 1);
+	struct token token = { TOKEN_CODE, c, str_of(code->ptr, 1) };
+	bool enclosed = c == '"' || c == '[';
+	size_t len = c == '\\' || c == '_' || c == '*' ? str_utf8_front(rest) : 0;
 
-	if (c == '"' || c == '[') {
-		end = str_find(str_from(code, 1), c == '"' ? '"' : ']');
-		return (struct token){ c == '"' ? TOKEN_TEXT : TOKEN_IGNORED,
-			               str_of(code.ptr + 1, end),
-			               end + 2 < code.len ? end + 2 : code.len };
+	if (enclosed)
+		len = str_find(rest, c == '"' ? '"' : ']');
+	if (enclosed || len) {
+		token.kind = c == '"' || c == '\\' ? TOKEN_TEXT : TOKEN_IGNORED;
+		token.text = str_of(rest.ptr, len);
 	}
-	end = c == '\\' || c == '_' || c == '*' ? 1 + str_utf8_front(str_from(code, 1)) : 1;
-	if (end > 1)
-		return (struct token){ c == '\\' ? TOKEN_TEXT : TOKEN_IGNORED,
-			               str_of(code.ptr + 1, end - 1), end };
-	return (struct token){ TOKEN_CODE, str_of(code.ptr, 1), 1 };
+	*code = str_from(rest, len + enclosed);
+	return token;
 }
 
 /* Colours and locales can be ignored, but conditions and currencies cannot. */
@@ -51,10 +51,9 @@ static struct str pattern_of(struct str code, struct arena *memory)
 	struct buf out = { .arena = memory };
 
 	while (code.len && code.ptr[0] != ';') {
-		struct token token = next_token(code);
-		char c = code.ptr[0];
+		struct token token = take_token(&code);
+		char c = token.first;
 
-		code = str_from(code, token.len);
 		if (token.kind == TOKEN_IGNORED && is_harmless(c, token.text))
 			continue;
 		if (token.kind == TOKEN_TEXT ||
@@ -75,14 +74,12 @@ static struct str pattern_of(struct str code, struct arena *memory)
 static struct str unit_of(struct str code, struct arena *memory)
 {
 	while (code.len && code.ptr[0] != ';') {
-		struct token token = next_token(code);
+		struct token token = take_token(&code);
 		struct str unit = token.text;
-		bool in_brackets = code.ptr[0] == '[';
 
-		code = str_from(code, token.len);
-		if (in_brackets && str_starts(unit, STR("$")))
+		if (token.first == '[' && str_starts(unit, STR("$")))
 			unit = str_of(unit.ptr + 1, str_find(str_from(unit, 1), '-'));
-		else if (in_brackets || token.kind != TOKEN_TEXT)
+		else if (token.kind != TOKEN_TEXT)
 			continue;
 		if (unit.len && !strchr(" -+()", unit.ptr[0]))
 			return arena_str(memory, unit);
@@ -96,16 +93,14 @@ struct xlsx_style xlsx_style_of(struct str code, struct arena *memory)
 	struct xlsx_style style = { .pattern = { NULL, 0 } };
 
 	for (struct str rest = code; rest.len;) {
-		struct token token = next_token(rest);
-		char c = rest.ptr[0];
+		struct token token = take_token(&rest);
 
-		rest = str_from(rest, token.len);
 		if (token.kind != TOKEN_CODE)
 			continue;
-		if (c == '%')
+		if (token.first == '%')
 			return (struct xlsx_style){ .shows = SHOWS_PERCENT };
-		date |= strchr("yYdD", c) != NULL;
-		time |= strchr("hH", c) != NULL;
+		date |= strchr("yYdD", token.first) != NULL;
+		time |= strchr("hH", token.first) != NULL;
 	}
 	if (date)
 		return (struct xlsx_style){ .shows = time ? SHOWS_DATE_AND_TIME : SHOWS_DATE };
@@ -146,11 +141,11 @@ void xlsx_pattern_put(struct str pattern, struct str digits, struct buf *out)
 struct reading {
 	struct arena *memory;
 	struct xlsx_styles *styles;
-	struct {
+	struct custom_format {
 		int64_t id;
 		struct xlsx_style style;
 	} * formats; /* The workbook's custom formats. */
-	unsigned format_count;
+	unsigned format_count, format_capacity;
 	bool in_cells;
 };
 
@@ -176,7 +171,6 @@ static struct xlsx_style format_style(const struct reading *r, int64_t id)
 static void begin(void *self, struct str name, const char **attributes)
 {
 	struct reading *r = self;
-	struct xlsx_styles *styles = r->styles;
 	int64_t id;
 
 	if (str_eq_c(name, "cellXfs"))
@@ -184,19 +178,13 @@ static void begin(void *self, struct str name, const char **attributes)
 	if (!str_to_i64(xml_attribute(attributes, "numFmtId"), &id))
 		id = 0;
 	if (str_eq_c(name, "numFmt") && r->format_count < MAX_STYLES) {
-		r->formats =
-			arena_resize(r->memory, r->formats, r->format_count * sizeof(*r->formats),
-		                     (r->format_count + 1) * sizeof(*r->formats));
-		r->formats[r->format_count].id = id;
-		r->formats[r->format_count++].style =
-			xlsx_style_of(xml_attribute(attributes, "formatCode"), r->memory);
+		struct str code = xml_attribute(attributes, "formatCode");
+
+		ARENA_APPEND_N(r->memory, r->formats, r->format_count, r->format_capacity,
+		               (struct custom_format){ id, xlsx_style_of(code, r->memory) });
 	}
-	if (r->in_cells && str_eq_c(name, "xf") && styles->count < MAX_STYLES) {
-		styles->items = arena_resize(r->memory, styles->items,
-		                             styles->count * sizeof(*styles->items),
-		                             (styles->count + 1) * sizeof(*styles->items));
-		styles->items[styles->count++] = format_style(r, id);
-	}
+	if (r->in_cells && str_eq_c(name, "xf") && r->styles->count < MAX_STYLES)
+		ARENA_APPEND(r->memory, *r->styles, format_style(r, id));
 }
 
 static void end(void *self, struct str name)
@@ -211,9 +199,7 @@ struct rc xlsx_styles_read(struct zip *zip, const char *part, struct arena *memo
                            struct xlsx_styles *out)
 {
 	struct reading r = { .memory = memory, .styles = out };
-	struct xml_reader reader = { &r, begin, end, NULL };
-	bool exists;
 
 	*out = (struct xlsx_styles){ .count = 0 };
-	return xlsx_read(zip, part, &reader, &exists);
+	return xlsx_read(zip, part, (struct xml_reader){ &r, begin, end, NULL });
 }

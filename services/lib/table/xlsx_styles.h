@@ -24,7 +24,7 @@ struct xlsx_style {
 
 struct xlsx_styles {
 	struct xlsx_style *items;
-	unsigned count;
+	unsigned count, capacity;
 };
 
 /* Reads the part, if there is one. The styles live in the arena. */

@@ -44,24 +44,15 @@ static size_t take_character(struct str text, uint32_t *out)
 	return 2 * (size_t)ESCAPE_BYTES;
 }
 
+/* Each continuation byte carries six bits, and the first byte carries the rest. */
 static void put_utf8(uint32_t c, struct buf *out)
 {
-	if (c < 0x80) {
-		buf_put_char(out, (char)c);
-		return;
-	}
-	if (c < 0x800) {
-		buf_put_char(out, (char)(0xc0 | c >> 6));
-	} else {
-		if (c < 0x10000) {
-			buf_put_char(out, (char)(0xe0 | c >> 12));
-		} else {
-			buf_put_char(out, (char)(0xf0 | c >> 18));
-			buf_put_char(out, (char)(0x80 | (c >> 12 & 0x3f)));
-		}
-		buf_put_char(out, (char)(0x80 | (c >> 6 & 0x3f)));
-	}
-	buf_put_char(out, (char)(0x80 | (c & 0x3f)));
+	static const unsigned char first_byte[] = { 0x00, 0xc0, 0xe0, 0xf0 };
+	int continuations = (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
+
+	buf_put_char(out, (char)(first_byte[continuations] | c >> 6 * continuations));
+	while (continuations-- > 0)
+		buf_put_char(out, (char)(0x80 | (c >> 6 * continuations & 0x3f)));
 }
 
 struct str xlsx_unescape(struct str text, struct arena *memory)
@@ -89,9 +80,8 @@ struct str xlsx_unescape(struct str text, struct arena *memory)
 /* ---- shared strings ------------------------------------------------------------------- */
 
 struct reading {
-	struct xlsx_strings *strings;
+	struct str_list *strings;
 	struct arena *memory;
-	unsigned capacity;
 	struct buf text;
 	bool in_text, in_phonetic;
 };
@@ -112,15 +102,13 @@ static void begin(void *self, struct str name, const char **attributes)
 static void end(void *self, struct str name)
 {
 	struct reading *r = self;
-	struct xlsx_strings *strings = r->strings;
 
 	r->in_text = false;
 	if (str_eq_c(name, "rPh"))
 		r->in_phonetic = false;
-	if (!str_eq_c(name, "si"))
-		return;
-	ARENA_APPEND_N(r->memory, strings->items, strings->count, r->capacity,
-	               xlsx_unescape(arena_str(r->memory, buf_str(&r->text)), r->memory));
+	if (str_eq_c(name, "si"))
+		LIST_APPEND(r->memory, *r->strings,
+		            xlsx_unescape(arena_str(r->memory, buf_str(&r->text)), r->memory));
 }
 
 static void take_text(void *self, struct str text)
@@ -132,16 +120,13 @@ static void take_text(void *self, struct str text)
 }
 
 struct rc xlsx_strings_read(struct zip *zip, const char *part, struct arena *memory,
-                            struct xlsx_strings *out)
+                            struct str_list *out)
 {
 	struct reading r = { .strings = out, .memory = memory };
-	struct xml_reader reader = { &r, begin, end, take_text };
-	bool exists;
 	struct rc rc;
 
-	*out = (struct xlsx_strings){ .count = 0 };
-	buf_init(&r.text, NULL);
-	rc = xlsx_read(zip, part, &reader, &exists);
+	*out = (struct str_list){ .count = 0 };
+	rc = xlsx_read(zip, part, (struct xml_reader){ &r, begin, end, take_text });
 	buf_release(&r.text);
 	return rc;
 }

@@ -7,19 +7,13 @@
 #ifndef TALLY_TABLE_XLSX_TEXT_H
 #define TALLY_TABLE_XLSX_TEXT_H
 
-#include "common/base/arena.h"
 #include "common/base/rc.h"
+#include "common/codec/record.h"
 
 struct zip;
 
-struct xlsx_strings {
-	struct str *items;
-	unsigned count;
-};
-
 /* Reads the part, if there is one. The texts live in the arena. */
-struct rc xlsx_strings_read(struct zip *, const char *part, struct arena *,
-                            struct xlsx_strings *out);
+struct rc xlsx_strings_read(struct zip *, const char *part, struct arena *, struct str_list *out);
 /* Decodes escapes into the arena. Text without escapes is returned unchanged. */
 struct str xlsx_unescape(struct str text, struct arena *);
 
