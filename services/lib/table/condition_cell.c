@@ -96,8 +96,8 @@ static json_t *read_attribute(const struct plan_cell *source, struct str word)
 json_t *condition_cell_read(const struct plan_cell *source, enum fact_type type,
                             struct str currency)
 {
-	char word_buffer[SHEET_NAME_BYTES], buffer[CELL_BYTES];
-	struct str written = source->cell.text, word = sheet_plain_name(written, word_buffer);
+	char buffer[CELL_BYTES];
+	struct str written = source->cell.text, word = PLAIN_NAME(written);
 	struct str text = sheet_narrow(written, buffer, sizeof(buffer));
 	const char *dots = memmem(text.ptr, text.len, "..", 2);
 	const struct comparison *comparison = comparison_of(text);
@@ -134,13 +134,12 @@ static bool is_range(struct str text)
 
 bool cell_resembles_condition(struct str text)
 {
-	char buffer[CELL_BYTES], word_buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(text, word_buffer);
+	char buffer[CELL_BYTES];
+	struct str word = PLAIN_NAME(text);
 
 	text = sheet_narrow(text, buffer, sizeof(buffer));
 	return comparison_of(text) || str_starts(text, STR("!=")) || is_range(text) ||
-	       str_eq_c(word, "true") || str_eq_c(word, "false") || str_eq_c(word, "yes") ||
-	       str_eq_c(word, "no");
+	       str_word_index(STR("true|false|yes|no"), '|', word) >= 0;
 }
 
 bool condition_needs_quotes(struct str text, enum fact_type type)

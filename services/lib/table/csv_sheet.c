@@ -37,6 +37,12 @@ static char take(struct reading *r)
 	return c;
 }
 
+/* Consumes the next character if it is the given one. */
+static bool skip(struct reading *r, char c)
+{
+	return r->rest.len && r->rest.ptr[0] == c && take(r);
+}
+
 static bool is_blank(const struct reading *r, char c)
 {
 	return (c == ' ' || c == '\t') && c != r->separator;
@@ -45,14 +51,11 @@ static bool is_blank(const struct reading *r, char c)
 /* Reads quoted text, in which "" is one quotation mark. Returns false if it is unterminated. */
 static bool take_quoted(struct reading *r)
 {
-	(void)take(r);
 	while (r->rest.len) {
 		char c = take(r);
 
-		if (c == '"' && (!r->rest.len || r->rest.ptr[0] != '"'))
+		if (c == '"' && !skip(r, '"'))
 			return true;
-		if (c == '"')
-			(void)take(r);
 		buf_put_char(&r->cell, c);
 	}
 	return false;
@@ -103,7 +106,7 @@ static struct rc take_cell(struct reading *r)
 	while (r->rest.len && is_blank(r, r->rest.ptr[0]))
 		(void)take(r);
 	buf_clear(&r->cell);
-	if (r->rest.len && r->rest.ptr[0] == '"') {
+	if (skip(r, '"')) {
 		if (!take_quoted(r))
 			return report_error(r, "nothing closes");
 		while (r->rest.len && is_blank(r, r->rest.ptr[0]))
@@ -155,12 +158,10 @@ static struct rc take_row(struct reading *r)
 	while (more) {
 		TRY(take_cell(r));
 		TRY(put_cell(r));
-		more = r->rest.len && r->rest.ptr[0] == r->separator;
-		if (more)
-			(void)take(r);
+		more = skip(r, r->separator);
 	}
-	if (r->rest.len && take(r) == '\r' && r->rest.len && r->rest.ptr[0] == '\n')
-		(void)take(r);
+	skip(r, '\r');
+	skip(r, '\n');
 	r->width = r->column ? r->column : r->width;
 	r->row = NULL;
 	r->number++;
@@ -172,7 +173,6 @@ struct rc csv_sheet_read(struct str text, char separator, struct sheet *out)
 	struct reading r = { .sheet = out, .rest = text, .separator = separator, .number = 1 };
 	struct rc rc = OK;
 
-	buf_init(&r.cell, NULL);
 	while (rc_ok(rc) && r.rest.len)
 		rc = take_row(&r);
 	buf_release(&r.cell);
@@ -193,7 +193,6 @@ struct rc csv_row_read(struct str *rest, char separator, unsigned width, struct 
 
 	row->cells = arena_alloc(arena, width * sizeof(*row->cells));
 	row->capacity = width;
-	buf_init(&r.cell, NULL);
 	rc = take_row(&r);
 	buf_release(&r.cell);
 	*rest = r.rest;
@@ -215,18 +214,14 @@ static bool is_formula(struct str text)
 
 void csv_cell_put(struct buf *out, struct str text)
 {
-	SCOPED_BUF(guarded);
 	bool plain = true;
 
-	if (is_formula(text)) {
-		buf_put_char(&guarded, '\'');
-		buf_put(&guarded, text);
-		text = buf_str(&guarded);
-	}
 	for (size_t i = 0; i < text.len; i++)
 		plain &= !strchr(",;\"\t\r\n|", text.ptr[i]);
 	if (!plain)
 		buf_put_char(out, '"');
+	if (is_formula(text))
+		buf_put_char(out, '\'');
 	for (size_t i = 0; i < text.len; i++) {
 		if (text.ptr[i] == '"')
 			buf_put_char(out, '"');

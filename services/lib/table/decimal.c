@@ -49,11 +49,9 @@ static unsigned count_of(struct str text, char c)
 
 static size_t last_of(struct str text, char c)
 {
-	size_t at = text.len;
+	const char *last = text.len ? memrchr(text.ptr, c, text.len) : NULL;
 
-	while (at > 0 && text.ptr[at - 1] != c)
-		at--;
-	return at ? at - 1 : text.len;
+	return last ? (size_t)(last - text.ptr) : text.len;
 }
 
 /* Finds the decimal separator; *out is text.len if there is none. Unless the separator is known,

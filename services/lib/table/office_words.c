@@ -41,12 +41,7 @@ static struct str words_of(struct str name)
 
 unsigned office_word(struct str list, struct str word)
 {
-	struct str rest = words_of(list);
-
-	for (unsigned place = 1; rest.ptr; place++)
-		if (str_eq(str_split(&rest, ' '), word))
-			return place;
-	return 0;
+	return (unsigned)(str_word_index(words_of(list), ' ', word) + 1);
 }
 
 /* Chinese puts no space between words. */

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/table/plan_columns.h"
 
-#include <strings.h>
-
 #include "common/base/array.h"
 #include "common/domain/plan_condition.h"
 #include "services/lib/table/table_header.h"
@@ -54,17 +52,14 @@ const struct field plan_options[] = {
 /* Returns NAME for attributes.NAME, whose prefix may be capitalized. */
 static struct str attribute_in(struct str text)
 {
-	size_t length = strlen(ATTRIBUTE_PREFIX);
+	struct str prefix = STR(ATTRIBUTE_PREFIX), name = str_from(text, prefix.len);
 
-	return text.len > length && strncasecmp(text.ptr, ATTRIBUTE_PREFIX, length) == 0
-	               ? str_from(text, length)
-	               : str_of(NULL, 0);
+	return name.len && str_starts_ignoring_case(text, prefix) ? name : str_of(NULL, 0);
 }
 
 struct str plan_option_of(struct str heading, bool facts_only, struct arena *arena)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(heading, buffer), attribute = attribute_in(heading);
+	struct str word = PLAIN_NAME(heading), attribute = attribute_in(heading);
 
 	if (attribute.ptr)
 		return arena_printf(arena, ATTRIBUTE_PREFIX "%.*s", STR_ARG(attribute));
@@ -116,9 +111,7 @@ void plan_cell_restore(const json_t *stored, struct findings *findings, struct p
 
 json_t *plan_keyword_new(const struct value_reading *reading, const struct sheet_cell *cell)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(cell->text, buffer),
-		   attribute = attribute_in(cell->text);
+	struct str word = PLAIN_NAME(cell->text), attribute = attribute_in(cell->text);
 
 	if (attribute.ptr)
 		return json_sprintf(ATTRIBUTE_PREFIX "%.*s", STR_ARG(attribute));
@@ -128,7 +121,5 @@ json_t *plan_keyword_new(const struct value_reading *reading, const struct sheet
 
 bool plan_cell_is_percentage(const struct sheet_cell *cell)
 {
-	char buffer[SHEET_NAME_BYTES];
-
-	return str_ends(sheet_plain_name(cell->text, buffer), STR("%"));
+	return str_ends(PLAIN_NAME(cell->text), STR("%"));
 }

@@ -32,9 +32,9 @@ static const struct {
 int plan_format_since(enum plan_addition kind, struct str name)
 {
 	for (size_t i = 0; i < ARRAY_LENGTH(additions); i++)
-		for (struct str rest = str_from_c(additions[i].names); rest.len;)
-			if (str_eq(str_split(&rest, ' '), name) && additions[i].kind == kind)
-				return additions[i].format;
+		if (additions[i].kind == kind &&
+		    str_word_index(str_from_c(additions[i].names), ' ', name) >= 0)
+			return additions[i].format;
 	return PLAN_FORMAT_FIRST;
 }
 

@@ -57,10 +57,7 @@ const struct plan_label *plan_label_find(struct str name)
 
 static bool is_spelled(const char *label, struct str text)
 {
-	char left[SHEET_NAME_BYTES], right[SHEET_NAME_BYTES];
-
-	return label &&
-	       str_eq(sheet_plain_name(str_from_c(label), left), sheet_plain_name(text, right));
+	return label && str_eq(PLAIN_NAME(str_from_c(label)), PLAIN_NAME(text));
 }
 
 static bool matches(const struct plan_label *label, struct str text)

@@ -44,8 +44,7 @@ static void find_header(struct row_source candidate, const struct row_source_opt
 		    !rc_ok(row_source_read(&candidate, &candidate.first, arena, &row)))
 			return;
 		for (unsigned i = 0; i < row.count; i++) {
-			char buffer[SHEET_NAME_BYTES];
-			struct str name = sheet_plain_name(row.cells[i].text, buffer);
+			struct str name = PLAIN_NAME(row.cells[i].text);
 
 			if (name.len)
 				score += options->is_known(options->self, name) ? SHEET_MAX_COLUMNS

@@ -80,6 +80,13 @@ struct sheet_cell *sheet_put(struct sheet *sheet, struct sheet_row *row, unsigne
 	return cell;
 }
 
+const struct sheet_cell *sheet_cell_at(const struct sheet_row *row, unsigned column)
+{
+	static const struct sheet_cell empty = { .text = STR_INIT("") };
+
+	return column < row->count ? &row->cells[column] : &empty;
+}
+
 /* ---- places --------------------------------------------------------------------------- */
 
 static struct str file_place(const struct sheet *sheet, const char *file)

@@ -49,6 +49,9 @@ struct sheet_row *sheet_add_row(struct sheet *, unsigned number);
 /* Copies the text into a zero-based column. Returns NULL if the column exceeds the limit. */
 struct sheet_cell *sheet_put(struct sheet *, struct sheet_row *, unsigned column, struct str text);
 
+/* Returns an empty cell if the row ends before the column. */
+const struct sheet_cell *sheet_cell_at(const struct sheet_row *, unsigned column);
+
 /* Formats a row's position: "people.csv:7" or "staff.xlsx, sheet People, row 7". */
 struct str sheet_row_place(const struct sheet *, const char *file, const struct sheet_row *);
 /* Formats a cell's position: "people.csv:7" or "staff.xlsx, sheet People, cell B7". */
@@ -61,5 +64,7 @@ struct str sheet_narrow(struct str text, char *buffer, size_t size);
 #define SHEET_NAME_BYTES 64
 /* Normalizes a heading into the buffer: "Payee ID" and "payee-id" both become payee_id. */
 struct str sheet_plain_name(struct str text, char buffer[SHEET_NAME_BYTES]);
+/* Does the same with a buffer that lasts until the end of the enclosing block. */
+#define PLAIN_NAME(text) sheet_plain_name((text), (char[SHEET_NAME_BYTES]){ 0 })
 
 #endif

@@ -6,24 +6,15 @@
 /* Returns the cell's own text, or an absent string if it is empty or merged from above. */
 static struct str text_in(const struct sheet_row *row, unsigned column)
 {
-	if (column >= row->count || row->cells[column].state == CELL_FROM_ABOVE ||
-	    !row->cells[column].text.len)
-		return str_of(NULL, 0);
-	return row->cells[column].text;
-}
+	const struct sheet_cell *cell = sheet_cell_at(row, column);
 
-static bool is_sum(struct str text)
-{
-	char buffer[SHEET_NAME_BYTES];
-
-	return text.ptr && office_word_is_sum(sheet_plain_name(text, buffer));
+	return cell->state != CELL_FROM_ABOVE && cell->text.len ? cell->text : str_of(NULL, 0);
 }
 
 /* Recognizes a label such as "Checked by: Li". In an ID such as team:t-1, no space follows. */
 static bool is_label(struct str text)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(text, buffer);
+	struct str word = PLAIN_NAME(text);
 	size_t colon = str_find(word, ':');
 
 	if (!text.ptr || colon == word.len || colon == 0)
@@ -39,8 +30,8 @@ static bool is_complete(const struct table_header *h, const struct sheet_row *ro
 
 	for (unsigned i = 0; i < h->count; i++) {
 		const struct table_column *column = &h->columns[i];
-		bool has =
-			i < row->count && row->cells[i].text.len && !is_label(row->cells[i].text);
+		struct str text = sheet_cell_at(row, i)->text;
+		bool has = text.len && !is_label(text);
 
 		if (i == id || column->role == COLUMN_NONE)
 			continue;
@@ -62,12 +53,10 @@ static bool can_sum_up(const struct table_header *h, struct str id)
  * ID "Total" is recognized by having a name. */
 static bool sums_amounts(const struct table_header *h, const struct sheet_row *row, unsigned id)
 {
-	char buffer[SHEET_NAME_BYTES];
-
 	return (table_header_has_floors(h) || table_header_column(h, "credit_limit") < h->count ||
 	        table_header_column(h, "unit_cost") < h->count) &&
 	       !text_in(row, table_header_column(h, "name")).ptr &&
-	       office_word_is_total(sheet_plain_name(text_in(row, id), buffer));
+	       office_word_is_total(PLAIN_NAME(text_in(row, id)));
 }
 
 /* A row is a total if a word for a sum appears in a row without an ID, or in or before the ID
@@ -79,7 +68,7 @@ static bool is_total(const struct table_header *h, const struct sheet_row *row, 
 	if (has_id && sums_amounts(h, row, id))
 		return true;
 	for (unsigned i = 0; i < row->count && i < h->count; i++) {
-		if (!is_sum(text_in(row, i)))
+		if (!office_word_is_sum(PLAIN_NAME(text_in(row, i))))
 			continue;
 		if (!has_id || (i == id && (!complete || can_sum_up(h, text_in(row, i)))) ||
 		    (i < id && h->columns[i].role == COLUMN_NONE && !complete))

@@ -48,19 +48,6 @@ unsigned table_columns(const struct sheet *sheet)
 
 /* ---- months and weeks ----------------------------------------------------------------- */
 
-static bool has_columns(const struct table_state *t, enum column_role role)
-{
-	for (unsigned i = 0; i < t->header.count; i++)
-		if (t->header.columns[i].role == role)
-			return true;
-	return false;
-}
-
-static unsigned period_index(const struct table_column *column)
-{
-	return (column->role == COLUMN_WEEK ? column->week : column->month) - 1;
-}
-
 /* Returns the item's months or weeks. Empty cells are 0, and periods without a column are null or
  * 0. */
 static json_t *periods_of(const struct table_state *t, json_t *item, enum column_role role)
@@ -76,7 +63,7 @@ static json_t *periods_of(const struct table_state *t, json_t *item, enum column
 		                      t->how->empty_is_null ? json_null() : json_integer(0));
 	FOR_EACH_N (const struct table_column, column, t->header.columns, t->header.count)
 		if (column->role == role)
-			json_array_set_new(periods, period_index(column), json_integer(0));
+			json_array_set_new(periods, column->period - 1, json_integer(0));
 	json_object_set_new(item, name, periods);
 	return periods;
 }
@@ -85,7 +72,7 @@ static struct str measure_of(const struct table_state *t, const struct row_readi
 {
 	unsigned i = table_header_column(&t->header, "measure");
 
-	return i < t->header.count && i < r->row->count ? r->row->cells[i].text : STR("");
+	return i < t->header.count ? sheet_cell_at(r->row, i)->text : STR("");
 }
 
 static void read_target(const struct table_state *t, const struct row_reading *r,
@@ -94,7 +81,7 @@ static void read_target(const struct table_state *t, const struct row_reading *r
 {
 	struct str measure = measure_of(t, r);
 
-	json_array_set_new(periods_of(t, r->item, column->role), period_index(column),
+	json_array_set_new(periods_of(t, r->item, column->role), column->period - 1,
 	                   kpi_of_measure(measure).ptr ? table_value_kpi(value, cell)
 	                   : aggregate_is_money(measure)
 	                           ? table_value_amount(value, cell, t->how->currency)
@@ -127,8 +114,7 @@ static void take_kind(const struct table_state *t, json_t *head, const struct sh
 {
 	static const struct str names[] = { STR_INIT("region"), STR_INIT("city"),
 		                            STR_INIT("team") };
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(cell->text, buffer);
+	struct str word = PLAIN_NAME(cell->text);
 
 	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
 		if (office_word(names[i], word))
@@ -342,10 +328,10 @@ static void null_empty_fields(const struct table_state *t, const struct row_read
 			json_object_set_new(r->head, column->field->name.ptr, json_null());
 		if (column->role == COLUMN_LAST_DAY && !json_object_get(r->head, TABLE_LAST_DAY))
 			json_object_set_new(r->head, TABLE_LAST_DAY, json_null());
+		if ((column->role == COLUMN_MONTH || column->role == COLUMN_WEEK) &&
+		    json_object_size(r->item))
+			(void)periods_of(t, r->item, column->role);
 	}
-	for (enum column_role role = COLUMN_MONTH; role <= COLUMN_WEEK; role++)
-		if (has_columns(t, role) && json_object_size(r->item))
-			(void)periods_of(t, r->item, role);
 }
 
 static void append_both_years(const struct table_state *t, const struct row_reading *r,
@@ -482,13 +468,10 @@ static unsigned next_header(const struct table_state *t, unsigned from)
 
 void table_read(const struct sheet *sheet, const struct table_reading *how)
 {
-	struct table_state *t = arena_zalloc(sheet->memory, sizeof(*t));
+	struct table_state *t = &(struct table_state){ how, sheet, .records = json_object(),
+		                                       .above = json_object() };
 	unsigned title = 0;
 
-	t->how = how;
-	t->sheet = sheet;
-	t->records = json_object();
-	t->above = json_object();
 	for (unsigned header = next_header(t, 0), end; header < sheet->count; header = end) {
 		table_header_read(&t->header, sheet, header);
 		end = next_header(t, header + 1);

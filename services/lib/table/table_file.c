@@ -37,11 +37,10 @@ static char find_separator(struct str text, sheet_columns_fn *columns_of)
 
 	text.len = MIN(text.len, SAMPLE_BYTES);
 	for (size_t i = 0; i < sizeof(separators); i++) {
-		struct arena memory;
+		SCOPED_ARENA(memory, SAMPLE_BYTES);
 		struct sheet sheet = { .memory = &memory };
 		unsigned columns;
 
-		arena_init(&memory, SAMPLE_BYTES);
 		/* Errors are ignored, because the sample can end inside a cell. */
 		(void)!rc_ok(csv_sheet_read(text, separators[i], &sheet));
 		columns = columns_of(&sheet);
@@ -49,7 +48,6 @@ static char find_separator(struct str text, sheet_columns_fn *columns_of)
 			maximum = columns;
 			best = separators[i];
 		}
-		arena_release(&memory);
 	}
 	return best;
 }
@@ -100,18 +98,17 @@ static struct rc read_text(struct str text, const char *encoding, sheet_columns_
                            struct sheet *sheet, unsigned *count)
 {
 	SCOPED_BUF(recoded);
-	struct rc rc;
-	char separator = 0;
+	char separator;
 
-	rc = table_file_to_utf8(&text, encoding, &recoded);
-	if (rc_ok(rc))
-		separator = find_separator(text, columns_of);
-	if (separator)
-		rc = row_limit_check(csv_count_rows(text, separator));
-	if (separator && rc_ok(rc))
-		rc = csv_sheet_read(text, separator, sheet);
-	*count = rc_ok(rc) && separator;
-	return rc;
+	*count = 0;
+	TRY(table_file_to_utf8(&text, encoding, &recoded));
+	separator = find_separator(text, columns_of);
+	if (!separator)
+		return OK;
+	TRY(row_limit_check(csv_count_rows(text, separator)));
+	TRY(csv_sheet_read(text, separator, sheet));
+	*count = 1;
+	return OK;
 }
 
 /* ---- files ---------------------------------------------------------------------------- */

@@ -80,8 +80,7 @@ static bool is_exchange_rate(const struct kind *kind)
 static const struct field *items_of(const struct kind *kind, const struct sheet_row *row)
 {
 	for (unsigned i = 0; strcmp(kind->word, "plan") == 0 && i < row->count; i++) {
-		char buffer[SHEET_NAME_BYTES];
-		struct str word = sheet_plain_name(row->cells[i].text, buffer);
+		struct str word = PLAIN_NAME(row->cells[i].text);
 
 		if (table_header_rank(word, STR("component_id")) > 1 ||
 		    table_header_rank(word, STR("on")))
@@ -94,8 +93,7 @@ static struct table_column column_of(const struct kind *kind, const struct field
                                      struct str text)
 {
 	struct table_column out = { .role = COLUMN_NONE };
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(text, buffer);
+	struct str word = PLAIN_NAME(text);
 
 	if (!word.len || try_kind(kind, word, &out))
 		return out;
@@ -114,11 +112,11 @@ static struct table_column column_of(const struct kind *kind, const struct field
 	if (record_field(items->type, STR("rate_ppm")) &&
 	    try_name(word, TABLE_RATE, COLUMN_RATE, &out))
 		return out;
-	if (record_field(items->type, STR("weeks")) && written_week(text, &out.week, &out.year)) {
+	if (record_field(items->type, STR("weeks")) && written_week(text, &out.period, &out.year)) {
 		out.role = COLUMN_WEEK;
 		out.rank = 1;
 	} else if (record_field(items->type, STR("months")) &&
-	           written_month_of_year(text, &out.month, &out.year)) {
+	           written_month_of_year(text, &out.period, &out.year)) {
 		out.role = COLUMN_MONTH;
 		out.rank = 1;
 	}
@@ -141,11 +139,10 @@ static unsigned id_rank(const struct sheet_row *row, const struct kind *kind)
 	unsigned best = 0;
 
 	for (unsigned i = 0; i < row->count; i++) {
-		char buffer[SHEET_NAME_BYTES];
 		unsigned rank = 0;
 
 		if (can_be_heading(&row->cells[i]))
-			rank = table_header_rank(sheet_plain_name(row->cells[i].text, buffer), id);
+			rank = table_header_rank(PLAIN_NAME(row->cells[i].text), id);
 		if (rank && (!best || rank < best))
 			best = rank;
 	}
@@ -224,8 +221,8 @@ static bool has_amounts(const struct table_header *h)
 
 struct region {
 	const struct sheet *sheet;
-	const struct sheet_row *header;
-	unsigned from, end; /* The data rows under the header. */
+	const struct sheet_row *header, *items; /* The items are the data rows under the header. */
+	unsigned count;
 	const struct table_reading *how;
 };
 
@@ -235,17 +232,14 @@ static bool has_numbers(const struct region *r, unsigned column)
 	unsigned numbers = 0, count = 0;
 	bool counts_rows = true;
 
-	for (unsigned i = r->from; i < r->end; i++) {
-		const struct sheet_row *row = &r->sheet->rows[i];
+	FOR_EACH (const struct sheet_row, row, *r) {
+		const struct sheet_cell *cell = sheet_cell_at(row, column);
 		char buffer[NUMBER_BYTES];
+		struct str text = sheet_narrow(cell->text, buffer, sizeof(buffer));
 		struct decimal number;
-		struct str text;
 
-		if (column >= row->count || !row->cells[column].text.len)
-			continue;
-		text = sheet_narrow(row->cells[column].text, buffer, sizeof(buffer));
-		count++;
-		if (decimal_parse(text, row->cells[column].is_number, &number) == DECIMAL_NONE)
+		count += cell->text.len > 0;
+		if (decimal_parse(text, cell->is_number, &number) == DECIMAL_NONE)
 			continue;
 		numbers++;
 		counts_rows &= !number.percent && number.exponent >= 0 &&
@@ -263,13 +257,9 @@ static bool rejects_ignored_conditions(const struct table_header *h)
 /* Returns the column's first cell that resembles a condition, or an absent string. */
 static struct str first_condition(const struct region *r, unsigned column)
 {
-	for (unsigned i = r->from; i < r->end; i++) {
-		const struct sheet_row *row = &r->sheet->rows[i];
-
-		if (column < row->count && row->cells[column].text.len &&
-		    cell_resembles_condition(row->cells[column].text))
+	FOR_EACH (const struct sheet_row, row, *r)
+		if (cell_resembles_condition(sheet_cell_at(row, column)->text))
 			return row->cells[column].text;
-	}
 	return str_of(NULL, 0);
 }
 
@@ -290,7 +280,7 @@ static void try_spellings(const struct table_header *h, const struct record_type
 			spelling_try(near, type->fields[i].name);
 }
 
-static struct str near_name(const struct table_header *h, struct str word, size_t *distance)
+static struct spelling near_name(const struct table_header *h, struct str word)
 {
 	struct spelling near = spelling_of(word);
 
@@ -301,11 +291,10 @@ static struct str near_name(const struct table_header *h, struct str word, size_
 		for (unsigned i = 0; i < FACT_ATTRIBUTE; i++)
 			spelling_try(&near, fact_heading(plan_facts[i].name));
 		for (const struct field *option = plan_options; option->name.ptr; option++)
-			if (plan_format_since(PLAN_COLUMN, option->name) <= h->plan_format)
+			if (format_has_field(h, option))
 				spelling_try(&near, option->name);
 	}
-	*distance = near.distance;
-	return near.best;
+	return near;
 }
 
 /* A misspelled heading is an error, as is an unknown numeric column beside amounts or targets, or
@@ -315,20 +304,18 @@ static void report_unknown(const struct region *r, const struct table_header *h,
 	struct findings *findings = r->how->findings;
 	struct str where = sheet_cell_place(r->sheet, r->how->file, r->header, column);
 	const char *heading = h->columns[column].heading;
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(r->header->cells[column].text, buffer), near;
+	struct str word = PLAIN_NAME(r->header->cells[column].text);
 	bool has_money = has_amounts(h) || is_exchange_rate(h->kind) ||
 	                 (h->items && (record_field(h->items->type, STR("rate_ppm")) ||
 	                               record_field(h->items->type, STR("months"))));
 	struct str condition =
 		rejects_ignored_conditions(h) ? first_condition(r, column) : str_of(NULL, 0);
-	size_t distance;
+	struct spelling near = near_name(h, word);
 
-	near = near_name(h, word, &distance);
-	if (near.ptr && distance > 0)
+	if (near.best.ptr && near.distance > 0)
 		findings_error(findings, where, "column %s: unknown; did you mean %.*s?", heading,
-		               STR_ARG(near));
-	else if (near.ptr)
+		               STR_ARG(near.best));
+	else if (near.best.ptr)
 		findings_error(findings, where,
 		               "column %s: cannot be set in a CSV or XLSX file; publish it as JSON",
 		               heading);
@@ -366,8 +353,7 @@ static void report_unknown(const struct region *r, const struct table_header *h,
 /* Earlier releases rejected unknown columns of numbers, so a user's own Format column has none. */
 static bool is_format_column(const struct region *r, unsigned column)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(r->header->cells[column].text, buffer);
+	struct str word = PLAIN_NAME(r->header->cells[column].text);
 
 	return (table_header_rank(word, STR(PLAN_FORMAT)) == 1 ||
 	        str_eq(plan_label_heading(word), STR(PLAN_FORMAT))) &&
@@ -376,14 +362,13 @@ static bool is_format_column(const struct region *r, unsigned column)
 
 static void read_format(const struct region *r, struct table_header *h, unsigned column)
 {
-	for (unsigned i = r->from; i < r->end; i++) {
-		const struct sheet_row *row = &r->sheet->rows[i];
+	FOR_EACH (const struct sheet_row, row, *r) {
 		struct value_reading value = { .column = h->columns[column].heading,
 			                       .findings = r->how->findings };
 		json_t *number;
 		int64_t format;
 
-		if (column >= row->count || !row->cells[column].text.len || side_row_name(h, row))
+		if (!sheet_cell_at(row, column)->text.len || side_row_name(h, row))
 			continue;
 		value.where = sheet_cell_place(r->sheet, r->how->file, row, column);
 		number = table_value_count(&value, &row->cells[column]);
@@ -410,17 +395,17 @@ static void read_format(const struct region *r, struct table_header *h, unsigned
 /* Tables of other kinds could always have a user's own Format column with numbers. */
 static bool declares_measures(const struct region *r, unsigned column)
 {
-	bool declares = is_format_column(r, column);
-
-	for (unsigned i = r->from; declares && i < r->end; i++) {
-		const struct sheet_row *row = &r->sheet->rows[i];
+	if (!is_format_column(r, column))
+		return false;
+	FOR_EACH (const struct sheet_row, row, *r) {
+		struct str text = sheet_cell_at(row, column)->text;
 		int64_t format;
 
-		if (column < row->count && row->cells[column].text.len)
-			declares = str_to_i64(row->cells[column].text, &format) &&
-			           format >= PLAN_FORMAT_MEASURES && plan_format_is_known(format);
+		if (text.len && !(str_to_i64(text, &format) && format >= PLAN_FORMAT_MEASURES &&
+		                  plan_format_is_known(format)))
+			return false;
 	}
-	return declares;
+	return true;
 }
 
 static void select_plan_format(const struct region *r, struct table_header *h)
@@ -465,8 +450,8 @@ static void drop_if_later(const struct region *r, struct table_header *h, unsign
 
 static bool is_same(const struct table_column *a, const struct table_column *b)
 {
-	return a->role == b->role && a->field == b->field && a->month == b->month &&
-	       a->week == b->week && str_eq(a->option, b->option) && a->role != COLUMN_NONE;
+	return a->role == b->role && a->field == b->field && a->period == b->period &&
+	       str_eq(a->option, b->option) && a->role != COLUMN_NONE;
 }
 
 /* If two headings name one field, the better synonym wins: "Team no" is preferred to "Team". */
@@ -508,9 +493,7 @@ static char sign_of(const struct region *r, const struct table_header *h)
 {
 	bool points = false, commas = false;
 
-	for (unsigned i = r->from; i < r->end; i++) {
-		const struct sheet_row *row = &r->sheet->rows[i];
-
+	FOR_EACH (const struct sheet_row, row, *r) {
 		for (unsigned c = 0; c < h->count && c < row->count; c++) {
 			char buffer[NUMBER_BYTES], sign;
 
@@ -539,9 +522,7 @@ static enum date_order dates_of(const struct region *r, const struct table_heade
 
 	if (r->how->dates != DATES_UNKNOWN)
 		return r->how->dates;
-	for (unsigned i = r->from; i < r->end; i++) {
-		const struct sheet_row *row = &r->sheet->rows[i];
-
+	FOR_EACH (const struct sheet_row, row, *r) {
 		for (unsigned c = 0; c < h->count && c < row->count; c++) {
 			char buffer[NUMBER_BYTES];
 
@@ -655,7 +636,7 @@ void table_header_check(struct table_header *h, const struct sheet *sheet, unsig
                         unsigned end, const struct table_reading *how)
 {
 	const struct sheet_row *row = &sheet->rows[place];
-	struct region r = { sheet, row, place + 1, end, how };
+	struct region r = { sheet, row, row + 1, end - place - 1, how };
 
 	if (strcmp(h->kind->word, "plan") == 0) {
 		select_plan_format(&r, h);
@@ -681,7 +662,8 @@ void table_header_check(struct table_header *h, const struct sheet *sheet, unsig
 void table_header_resolve(struct table_header *h, const struct sheet *sheet, unsigned place,
                           unsigned end, const struct table_reading *how)
 {
-	struct region r = { sheet, &sheet->rows[place], place + 1, end, how };
+	struct region r = { sheet, &sheet->rows[place], &sheet->rows[place + 1], end - place - 1,
+		            how };
 
 	for (unsigned i = 0; i < h->count; i++)
 		resolve_duplicates(&r, h, i);
@@ -696,10 +678,9 @@ void table_header_check_titles(const struct table_header *h, const struct sheet 
 		const struct sheet_row *row = &sheet->rows[from];
 
 		for (unsigned i = 0; i < row->count; i++) {
-			char buffer[SHEET_NAME_BYTES];
 			struct str text = row->cells[i].text;
 
-			if (office_word_is_scale(sheet_plain_name(text, buffer)))
+			if (office_word_is_scale(PLAIN_NAME(text)))
 				findings_error(
 					how->findings, sheet_cell_place(sheet, how->file, row, i),
 					"\"%.*s\": enter the full amounts and remove this unit",

@@ -30,8 +30,7 @@ struct table_column {
 	struct str option;   /* The field name of a plan option. */
 	const char *heading; /* The heading as written. */
 	unsigned rank;       /* See table_header_rank(). */
-	unsigned month;      /* 1 to 12 */
-	unsigned week;       /* 1 to 53 */
+	unsigned period;     /* A month from 1 to 12, or a week from 1 to 53. */
 	int32_t year;        /* The year in the heading of a month or week, or 0. */
 	bool next_year;      /* The month or week is in the year after the row's year. */
 };

@@ -37,6 +37,14 @@ static json_t *report_error(const struct value_reading *v, const struct sheet_ce
 	return NULL;
 }
 
+/* Works like report_error(), but returns false. */
+static bool reject(const struct value_reading *v, const struct sheet_cell *cell,
+                   const char *message)
+{
+	(void)report_error(v, cell, message);
+	return false;
+}
+
 bool table_value_fits(const struct field *field)
 {
 	return field->kind == FIELD_INT || field->kind == FIELD_BOOL ||
@@ -52,23 +60,20 @@ bool table_value_is_readable(const struct value_reading *v, const struct sheet_c
 	struct str text = cell->text;
 	bool code = text.len > 2 && text.ptr[0] == '#';
 
-	if (cell->state == CELL_UNCALCULATED || cell->state == CELL_ACROSS) {
-		(void)report_error(
-			v, cell,
-			cell->state == CELL_ACROSS
-				? "merged with the cell on its left; unmerge the cells and fill in "
-				  "each one"
-				: "a formula without a result; open the file in a spreadsheet "
-				  "program, and save it there");
-		return false;
-	}
+	if (cell->state == CELL_ACROSS)
+		return reject(v, cell,
+		              "merged with the cell on its left; unmerge the cells and fill in "
+		              "each one");
+	if (cell->state == CELL_UNCALCULATED)
+		return reject(v, cell,
+		              "a formula without a result; open the file in a spreadsheet "
+		              "program, and save it there");
 	for (size_t i = 1; i + 1 < text.len; i++)
 		code &= (text.ptr[i] >= 'A' && text.ptr[i] <= 'Z') || strchr("/0", text.ptr[i]);
 	if (!code || !(str_eq(text, STR("#N/A")) || str_eq(text, STR("#NV")) ||
 	               strchr("!?", text.ptr[text.len - 1])))
 		return true;
-	(void)report_error(v, cell, "the formula failed; correct it in the spreadsheet");
-	return false;
+	return reject(v, cell, "the formula failed; correct it in the spreadsheet");
 }
 
 /* "1.23457E+11" is what a spreadsheet writes for a long number in a narrow or plain column. */
@@ -94,16 +99,14 @@ static struct str without_guard(struct str text)
 bool table_value_is_intact(const struct value_reading *v, const struct sheet_cell *cell)
 {
 	if (is_shortened(cell->text))
-		(void)report_error(v, cell,
-		                   "a number that the spreadsheet shortened; format the column as "
-		                   "text, and enter the value again");
-	else if (cell->is_number && cell->text.len > DIGITS_KEPT)
-		(void)report_error(v, cell,
-		                   "spreadsheets keep 15 digits of a number; format the column as "
-		                   "text, and enter the value again");
-	else
-		return true;
-	return false;
+		return reject(v, cell,
+		              "a number that the spreadsheet shortened; format the column as "
+		              "text, and enter the value again");
+	if (cell->is_number && cell->text.len > DIGITS_KEPT)
+		return reject(v, cell,
+		              "spreadsheets keep 15 digits of a number; format the column as "
+		              "text, and enter the value again");
+	return true;
 }
 
 static json_t *text_of(const struct value_reading *v, const struct sheet_cell *cell,
@@ -149,8 +152,7 @@ json_t *table_value_id(const struct value_reading *v, struct str field,
 
 json_t *table_value_bool(const struct value_reading *v, const struct sheet_cell *cell)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(cell->text, buffer);
+	struct str word = PLAIN_NAME(cell->text);
 
 	if (str_eq(word, STR("_"))) /* Normalization turned a dash into an underscore. */
 		word = STR("-");
@@ -242,20 +244,17 @@ static bool read_number(const struct value_reading *v, const struct sheet_cell *
 	                                           : decimal_parse_by(text, v->sign, out);
 
 	if (fault == DECIMAL_AMBIGUOUS)
-		(void)report_error(v, cell,
-		                   v->has_decimal_option
-		                           ? "the separator could mark thousands or decimals; pass "
-		                             "--decimal point or --decimal comma"
-		                           : "the separator could mark thousands or decimals; "
-		                             "write the number without a thousands separator");
-	if (fault == DECIMAL_NONE)
-		(void)report_error(
-			v, cell,
-			is_shortened(cell->text)
-				? "a number that the spreadsheet shortened; widen the column, "
-				  "and save it again"
-				: "not a number");
-	return fault == DECIMAL_FINE;
+		return reject(v, cell,
+		              v->has_decimal_option
+		                      ? "the separator could mark thousands or decimals; pass "
+		                        "--decimal point or --decimal comma"
+		                      : "the separator could mark thousands or decimals; "
+		                        "write the number without a thousands separator");
+	if (fault == DECIMAL_NONE && is_shortened(cell->text))
+		return reject(v, cell,
+		              "a number that the spreadsheet shortened; widen the column, "
+		              "and save it again");
+	return fault == DECIMAL_FINE || reject(v, cell, "not a number");
 }
 
 json_t *table_value_scaled(const struct value_reading *v, const struct sheet_cell *cell, int places)
@@ -320,7 +319,6 @@ static json_t *read_exchange_rate(const struct value_reading *v, const struct sh
 	struct decimal number;
 	SCOPED_BUF(digits);
 	bool has_exponent;
-	json_t *rate;
 
 	if (!cell->is_number && decimal_parse_by(text, v->sign, &number) == DECIMAL_AMBIGUOUS)
 		return report_error(
@@ -336,8 +334,7 @@ static json_t *read_exchange_rate(const struct value_reading *v, const struct sh
 		return report_error(v, cell,
 		                    "an exchange rate is a positive number, such as 0.006125");
 	decimal_put(number, &digits);
-	rate = json_stringn(digits.ptr, digits.len);
-	return rate;
+	return json_stringn(digits.ptr, digits.len);
 }
 
 /* Removes a currency prefix or suffix from the text and returns it. */
@@ -378,14 +375,14 @@ static int take_factor(struct str *sign)
 
 bool table_is_currency(struct str sign, struct str currency)
 {
-	char buffer[SHEET_NAME_BYTES], code[SHEET_NAME_BYTES], list[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(sign, buffer);
+	char list[SHEET_NAME_BYTES];
+	struct str word = PLAIN_NAME(sign);
 
 	while (word.len && word.ptr[0] == '_')
 		word = str_from(word, 1);
 	while (word.len && word.ptr[word.len - 1] == '_')
 		word.len--;
-	currency = sheet_plain_name(currency, code);
+	currency = PLAIN_NAME(currency);
 	snprintf(list, sizeof(list), "money_%.*s", STR_ARG(currency));
 	return !word.len || str_eq(word, currency) || office_word(str_from_c(list), word);
 }
@@ -398,10 +395,9 @@ static bool has_all_digits(const struct value_reading *v, const struct sheet_cel
 	if (places >= (currency.ptr ? (int)currency_decimals(currency) : 0) ||
 	    str_find(cell->text, '+') == cell->text.len)
 		return true;
-	(void)report_error(v, cell,
-	                   "a number with an exponent, which may have been shortened; format the "
-	                   "column as a number, and save it again");
-	return false;
+	return reject(v, cell,
+	              "a number with an exponent, which may have been shortened; format the "
+	              "column as a number, and save it again");
 }
 
 /* The result is valid until this thread's next call. */
@@ -436,13 +432,11 @@ bool table_value_decimal(const struct value_reading *v, const struct sheet_cell 
 
 		sign = take_money(&shown);
 	}
-	if (sign.len && !table_is_currency(sign, currency)) {
-		(void)report_error(v, cell,
-		                   !v->error  ? "not an amount of the company's currency"
-		                   : text.len ? currency_mismatch(sign, currency)
-		                              : "not an amount in the expected currency");
-		return false;
-	}
+	if (sign.len && !table_is_currency(sign, currency))
+		return reject(v, cell,
+		              !v->error  ? "not an amount of the company's currency"
+		              : text.len ? currency_mismatch(sign, currency)
+		                         : "not an amount in the expected currency");
 	if (!read_number(v, cell, text, out))
 		return false;
 	out->exponent += out->digits ? factor : 0;
@@ -549,9 +543,7 @@ static json_t *read_date(const struct value_reading *v, const struct field *fiel
 
 bool table_is_fund_heading(const char *heading)
 {
-	char buffer[SHEET_NAME_BYTES];
-
-	return office_word(STR("fund_rate"), sheet_plain_name(str_from_c(heading), buffer)) != 0;
+	return office_word(STR("fund_rate"), PLAIN_NAME(str_from_c(heading))) != 0;
 }
 
 /* A field in parts per million also accepts a percentage. */

@@ -8,12 +8,6 @@
 #define QUARTERS 4
 
 static const char *const period_lists[] = { "months", "weeks" };
-#define PERIOD_LISTS ARRAY_LENGTH(period_lists)
-
-static unsigned period_of_column(const struct table_column *column)
-{
-	return column->role == COLUMN_WEEK ? column->week : column->month;
-}
 
 /* Returns the first column of the next year, or NULL. The periods must be in chronological order,
  * with a step of at most a quarter at the turn of the year. Other orders are within one year. */
@@ -25,9 +19,8 @@ static struct table_column *find_new_year(const struct table_header *h, enum col
 	for (struct table_column *column = h->columns; column < h->columns + h->count; column++) {
 		if (column->role != role)
 			continue;
-		if (last && period_of_column(column) < period_of_column(last)) {
-			unsigned step =
-				period_of_column(column) + per_year - period_of_column(last);
+		if (last && column->period < last->period) {
+			unsigned step = column->period + per_year - last->period;
 
 			if (found || step > per_year / QUARTERS ||
 			    (column->year && column->year == last->year))
@@ -37,7 +30,7 @@ static struct table_column *find_new_year(const struct table_header *h, enum col
 		first = first ? first : column;
 		last = column;
 	}
-	return found && period_of_column(last) < period_of_column(first) ? found : NULL;
+	return found && last->period < first->period ? found : NULL;
 }
 
 bool target_years_mark(struct table_header *h, struct str where, struct findings *findings)
@@ -67,12 +60,11 @@ json_t *target_years_split_new(const struct table_header *h, json_t *item)
 
 	if (json_integer_value(year) < INT32_MAX)
 		json_integer_set(year, json_integer_value(year) + 1);
-	for (const struct table_column *column = h->columns; column < h->columns + h->count;
-	     column++)
+	FOR_EACH_N (const struct table_column, column, h->columns, h->count)
 		if (column->role == COLUMN_MONTH || column->role == COLUMN_WEEK)
 			json_array_set(json_object_get(column->next_year ? item : next,
 			                               period_lists[column->role == COLUMN_WEEK]),
-			               period_of_column(column) - 1, json_null());
+			               column->period - 1, json_null());
 	return next;
 }
 
@@ -84,7 +76,7 @@ static bool have_same(const json_t *a, const json_t *b, const char *member)
 /* Returns false if both items have a value for the same period. */
 static bool fill_omitted(json_t *into, const json_t *item)
 {
-	for (size_t list = 0; list < PERIOD_LISTS; list++) {
+	for (size_t list = 0; list < ARRAY_LENGTH(period_lists); list++) {
 		json_t *to = json_object_get(into, period_lists[list]);
 		const json_t *from = json_object_get(item, period_lists[list]);
 

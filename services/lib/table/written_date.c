@@ -46,8 +46,7 @@ static unsigned month_named(struct str text)
 		STR_INIT("month_7"),  STR_INIT("month_8"),  STR_INIT("month_9"),
 		STR_INIT("month_10"), STR_INIT("month_11"), STR_INIT("month_12"),
 	};
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(text, buffer);
+	struct str word = PLAIN_NAME(text);
 
 	if (str_ends(word, STR(".")))
 		word.len--;

@@ -17,8 +17,7 @@ struct period_parts {
 /* Separates a four-digit year, a short number and the remaining letters, in any order. */
 static bool split_period(struct str written, struct period_parts *out)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str text = sheet_plain_name(written, buffer);
+	struct str text = PLAIN_NAME(written);
 
 	while (text.len) {
 		size_t digits = 0;

@@ -46,8 +46,7 @@ struct str expected_pay_key(struct str payee_id, int32_t first_day, struct arena
 
 static struct table_column column_of(struct str heading)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(heading, buffer);
+	struct str word = PLAIN_NAME(heading);
 
 	for (const struct field *field = fields; word.len && field < fields + COLUMNS; field++) {
 		unsigned rank = table_header_rank(word, field->name);
@@ -184,12 +183,9 @@ static void read_row(struct reader *r, const struct sheet_row *row)
 	bool is_total = false, is_empty = true;
 
 	for (unsigned i = 0; i < COLUMNS; i++) {
-		char buffer[SHEET_NAME_BYTES];
-
-		cells[i] = r->columns[i] < row->count ? row->cells[r->columns[i]]
-		                                      : (struct sheet_cell){ .text = STR("") };
+		cells[i] = *sheet_cell_at(row, r->columns[i]);
 		is_empty &= !cells[i].text.len;
-		is_total |= office_word_is_total(sheet_plain_name(cells[i].text, buffer));
+		is_total |= office_word_is_total(PLAIN_NAME(cells[i].text));
 	}
 	if (!is_empty && !is_total && table_header_fits_row(&r->header, r->sheet, row, r->how))
 		add_row(r, cells, sheet_row_place(r->sheet, r->how->file, row));
