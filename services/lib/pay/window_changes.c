@@ -7,11 +7,11 @@
 #include "common/reference/employment.h"
 #include "services/commissions/quota.h"
 #include "services/commissions/window_parts.h"
+#include "services/lib/pay/explanation/explanation.h"
 #include "services/lib/pay/statement.h"
 #include "services/lib/table/currency.h"
 
 #define FULL_FACTOR_PPM 1000000
-#define ITEM_DECIMALS 6
 /* The rows of a window are rounded separately. */
 #define ROUNDING_MINOR 2
 
@@ -154,8 +154,6 @@ struct rc changed_windows_read(struct query *q, struct changed_windows *list)
 {
 	const struct totals **totals = arena_alloc(q->arena, list->count * sizeof(struct totals *));
 
-	if (list->count == 0)
-		return OK;
 	for (unsigned i = 0; i < list->count; i++) {
 		struct period_name month = period_of(PERIOD_MONTH, list->items[i].end_day - 1);
 
@@ -289,21 +287,13 @@ bool window_is_split(const struct reference *ref, const struct pay_terms *curren
 
 /* ---- messages ---------------------------------------------------------------- */
 
-static struct str total_text(const struct changed_window *w, int64_t total, struct str currency,
-                             struct arena *arena)
-{
-	if (component_counts_money(w->component))
-		return amount_text(arena, total, currency);
-	return total % PIECE ? fixed_point_text(arena, total, ITEM_DECIMALS)
-	                     : fixed_point_text(arena, total / PIECE, 0);
-}
-
 struct str changed_window_message(const struct changed_window *w, const struct reference *ref,
                                   struct arena *arena)
 {
 	const struct company_defined *company = reference_company(ref, w->at_ms);
 	struct str currency = company ? company->currency : STR("");
-	struct str total = total_text(w, w->total, currency, arena);
+	bool items = !component_counts_money(w->component);
+	struct str total = counted_text(arena, items, w->total, currency);
 	struct str from = period_in_arena(PERIOD_DAY,
 	                                  zone_day(reference_zone(ref, w->at_ms), w->at_ms), arena);
 	struct str next = period_in_arena(PERIOD_DAY, w->end_day, arena);
@@ -313,9 +303,8 @@ struct str changed_window_message(const struct changed_window *w, const struct r
 		return message_printf(
 			arena,
 			"the total of %.*s (%.*s so far) restarts at zero on %.*s, because "
-			"component "
-			"%.*s replaces %.*s: keep the old component ID or move the change to %.*s, "
-			"and then recalculate",
+			"component %.*s replaces %.*s: keep the old component ID or move the "
+			"change to %.*s, and then recalculate",
 			STR_ARG(w->payee_id), STR_ARG(total), STR_ARG(from),
 			STR_ARG(w->successor->component_id), STR_ARG(w->component->component_id),
 			STR_ARG(next));
@@ -324,12 +313,10 @@ struct str changed_window_message(const struct changed_window *w, const struct r
 	return message_printf(
 		arena,
 		"the new rates of component %.*s from %.*s reprice the earlier sales of %.*s (%.*s "
-		"so "
-		"far), so that a further %.*s would earn %.*s instead of %.*s: move the change to "
-		"%.*s, "
-		"and use step_dated from then on",
+		"so far), so that a further %.*s would earn %.*s instead of %.*s: move the change "
+		"to %.*s, and use step_dated from then on",
 		STR_ARG(w->component->component_id), STR_ARG(from), STR_ARG(w->payee_id),
-		STR_ARG(total), STR_ARG(total_text(w, example.total, currency, arena)),
+		STR_ARG(total), STR_ARG(counted_text(arena, items, example.total, currency)),
 		STR_ARG(amount_text(arena, example.paid_minor, currency)),
 		STR_ARG(amount_text(arena, example.expected_minor, currency)), STR_ARG(next));
 }

@@ -291,9 +291,7 @@ static void add_earner(struct calculation *c, const struct earner *earner)
 {
 	const struct order_split *payee = earner->payee;
 	const struct plan_defined *plan =
-		payee->plan_id.ptr
-			? reference_plan(&c->reference, payee->plan_id, payee->plan_version)
-			: NULL;
+		reference_plan(&c->reference, payee->plan_id, payee->plan_version);
 	int64_t rate_ppm;
 
 	if (!earner->shares || !plan ||

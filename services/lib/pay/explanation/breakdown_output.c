@@ -21,14 +21,15 @@ static const struct {
 
 struct printer {
 	const struct breakdown *breakdown;
-	uint32_t shown; /* the number of products to list */
+	struct str currency; /* The company's currency. */
+	uint32_t shown;      /* the number of products to list */
 	struct arena *arena;
 	struct buf *out;
 };
 
 static struct str money(const struct printer *p, int64_t amount_minor)
 {
-	return amount_text(p->arena, amount_minor, order_company_currency(p->breakdown->order));
+	return amount_text(p->arena, amount_minor, p->currency);
 }
 
 static struct str quantity(const struct printer *p, int64_t milli)
@@ -118,7 +119,7 @@ static void print_summary(const struct printer *p)
 static void print_goods(const struct printer *p)
 {
 	buf_printf(p->out, "\ngoods in %.*s, after discounts, credits and returns\n",
-	           STR_ARG(order_company_currency(p->breakdown->order)));
+	           STR_ARG(p->currency));
 	print_cells(p, STR("REVENUE"), STR("COST"), STR("MARGIN"));
 	buf_put_lit(p->out, "PRODUCT\n");
 	FOR_EACH_N (const struct goods_group, group, p->breakdown->summary.goods->groups,
@@ -169,10 +170,8 @@ static void print_component(const struct printer *p, const struct component_pay 
 
 	buf_printf(p->out, "\n%.*s, %.*s on %.*s: %.*s %.*s\n", STR_ARG(pay->payee->payee_id),
 	           STR_ARG(component->component_id),
-	           STR_ARG(component_basis_label(
-			   component, NULL, order_company_currency(p->breakdown->order), p->arena)),
-	           STR_ARG(money(p, pay->amount_minor)),
-	           STR_ARG(order_company_currency(p->breakdown->order)));
+	           STR_ARG(component_basis_label(component, NULL, p->currency, p->arena)),
+	           STR_ARG(money(p, pay->amount_minor)), STR_ARG(p->currency));
 	print_cells(p, STR("BASE"), STR("RATE"), STR("AMOUNT"));
 	buf_put_lit(p->out, "PRODUCT\n");
 	for (uint32_t i = 0; i < pay->count; i++)
@@ -192,7 +191,8 @@ void breakdown_text(const struct breakdown *breakdown, int64_t limit, struct are
                     struct buf *out)
 {
 	uint32_t count = breakdown->summary.goods->count;
-	struct printer p = { breakdown, limit < count ? (uint32_t)limit : count, arena, out };
+	struct printer p = { breakdown, order_company_currency(breakdown->order),
+		             limit < count ? (uint32_t)limit : count, arena, out };
 	bool has_lines = breakdown->order->lines.count > 0;
 
 	print_price(&p);
@@ -221,13 +221,6 @@ static void put_price(const struct order *order, struct json *j)
 	json_put_i64(j, "net",
 	             order_convert(order, order->collected_minor - order->refunded_minor));
 	json_close(j, '}');
-}
-
-static void open_product(const struct goods_group *group, struct json *j)
-{
-	json_open(j, '{');
-	json_put_str(j, "product_id", group->product_id);
-	json_put_str(j, "category_id", group->category_id);
 }
 
 static void put_facts(const struct value_map *facts, struct json *j)
@@ -260,7 +253,9 @@ void breakdown_put_component(const struct breakdown *breakdown, const struct com
 	FOR_EACH_N (const struct product_pay, product, pay->products, pay->count) {
 		if (product->group >= limit)
 			continue;
-		open_product(&goods->groups[product->group], j);
+		json_open(j, '{');
+		json_put_str(j, "product_id", goods->groups[product->group].product_id);
+		json_put_str(j, "category_id", goods->groups[product->group].category_id);
 		if (product->facts.count)
 			put_facts(&product->facts, j);
 		json_put_i64_or_null(j, "row", product->matched, product->row);

@@ -7,28 +7,6 @@
 
 #define MILLION 1000000
 
-/* The recorded stages that follow the row's own commission, in the order of the calculation. */
-#define STAGE(kind, field)                                           \
-	{                                                            \
-		kind, offsetof(struct commission_calculation, field) \
-	}
-static const struct {
-	enum pay_step_kind kind;
-	size_t offset;
-} stages[] = {
-	STAGE(PAY_OTHER_ROWS, other_rows_minor),
-	STAGE(PAY_TARGET_PAY, scaling_minor),
-	STAGE(PAY_BONUS, bonus_minor),
-	STAGE(PAY_FACTOR, factor_minor),
-	STAGE(PAY_CAP, cap_minor),
-	STAGE(PAY_FLOOR, floor_minor),
-	STAGE(PAY_HISTORY, history_minor),
-	STAGE(PAY_EMPLOYMENT, employment_minor),
-	STAGE(PAY_PREVIOUS, previous_minor),
-	STAGE(PAY_OTHER_LINES, other_lines_minor),
-};
-#define STAGES ARRAY_LENGTH(stages)
-
 struct builder {
 	struct explanation result;
 	struct commission_calculation calculation;
@@ -36,15 +14,6 @@ struct builder {
 	unsigned capacity;
 	struct arena *arena;
 };
-
-static int64_t stage_amount(const struct builder *b, size_t index)
-{
-	int64_t amount_minor;
-
-	memcpy(&amount_minor, (const char *)&b->calculation + stages[index].offset,
-	       sizeof(amount_minor));
-	return amount_minor;
-}
 
 static void add_step(struct builder *b, struct pay_step step)
 {
@@ -98,11 +67,9 @@ static void add_tiers(struct builder *b, const struct part *part)
 }
 
 /* Target pay and a factor are shown even if they happen to change nothing. */
-static void add_stage(struct builder *b, size_t index)
+static void add_stage(struct builder *b, struct pay_step step)
 {
 	const struct plan_defined_component *component = b->result.component;
-	struct pay_step step = { .kind = stages[index].kind,
-		                 .amount_minor = stage_amount(b, index) };
 
 	if (step.kind == PAY_OTHER_ROWS && component && component_is_dated(component))
 		step.kind = PAY_OTHER_DAYS;
@@ -112,58 +79,75 @@ static void add_stage(struct builder *b, size_t index)
 		add_step(b, step);
 }
 
+/* Adds the recorded stages that follow the row's own commission, in calculation order. */
+static void add_stages(struct builder *b, int64_t posted_minor)
+{
+	const struct commission_calculation *c = &b->calculation;
+	const struct pay_step stages[] = {
+		{ PAY_OTHER_ROWS, .amount_minor = c->other_rows_minor },
+		{ PAY_TARGET_PAY, .amount_minor = c->scaling_minor },
+		{ PAY_BONUS, .amount_minor = c->bonus_minor },
+		{ PAY_FACTOR, .amount_minor = c->factor_minor },
+		{ PAY_CAP, .amount_minor = c->cap_minor },
+		{ PAY_FLOOR, .amount_minor = c->floor_minor },
+		{ PAY_HISTORY, .amount_minor = c->history_minor },
+		{ PAY_EMPLOYMENT, .amount_minor = c->employment_minor },
+		{ PAY_PREVIOUS, .amount_minor = c->previous_minor },
+		{ PAY_OTHER_LINES, .amount_minor = c->other_lines_minor },
+	};
+	int64_t rest_minor = posted_minor - b->result.amount_minor;
+	bool is_rounding;
+
+	/* Only a missing calculation or a missing plan can leave a remainder. */
+	for (size_t i = 0; i < ARRAY_LENGTH(stages); i++)
+		rest_minor -= stages[i].amount_minor;
+	is_rounding = !b->result.recorded && rest_minor >= -1 && rest_minor <= 1;
+	add_amount(b, is_rounding ? PAY_ROUNDING : PAY_UNKNOWN, rest_minor);
+	for (size_t i = 0; i < ARRAY_LENGTH(stages); i++)
+		add_stage(b, stages[i]);
+}
+
 static void find_row(struct builder *b, const struct plan_defined *plan, const struct line *line)
 {
 	const struct plan_defined_component *component =
 		plan ? component_find(plan, line->component_id) : NULL;
+	const struct commission_calculation *c = &b->calculation;
 
 	if (!component)
 		return;
 	b->result.component = component;
 	b->result.items = !component_counts_money(component);
-	if (component->factor && b->calculation.factor_by < component->factor->by.count)
+	if (component->factor && c->factor_by < component->factor->by.count)
 		b->result.factor_source =
-			component_find(plan, component->factor->by.items[b->calculation.factor_by]);
-	if ((line->calculation || line->has_row) && b->calculation.row < component->rows.count)
-		b->result.row = &component->rows.items[b->calculation.row];
+			component_find(plan, component->factor->by.items[c->factor_by]);
+	if ((line->calculation || line->has_row) && c->row < component->rows.count)
+		b->result.row = &component->rows.items[c->row];
 }
 
 struct explanation explanation_of_line(const struct plan_defined *plan, const struct line *line,
                                        struct arena *arena)
 {
-	struct builder b = { .calculation = { .row = line->row, .total = line->basis_minor },
-		             .arena = arena };
-	int64_t own, rest_minor = line->amount_minor;
+	struct commission_calculation unrecorded = { .row = line->row, .total = line->basis_minor };
+	const struct commission_calculation *c =
+		line->calculation ? line->calculation : &unrecorded;
+	struct builder b = { .calculation = *c, .sign = c->negated ? -1 : 1, .arena = arena };
+	int64_t own = c->total - c->other_total;
 
-	if (line->calculation)
-		b.calculation = *line->calculation;
-	b.sign = b.calculation.negated ? -1 : 1;
 	b.result.recorded = line->calculation != NULL;
-	b.result.total = b.sign * b.calculation.total;
-	b.result.target_minor = b.calculation.target_minor;
-	b.result.target_pay_minor = b.calculation.target_pay_minor;
-	b.result.omitted_months = b.calculation.omitted_months;
-	b.result.factor_ppm = b.calculation.factor_ppm;
-	b.result.factor_total = b.calculation.factor_total;
-	b.result.factor_target = b.calculation.factor_target;
-	own = b.calculation.total - b.calculation.other_total;
+	b.result.total = b.sign * c->total;
+	b.result.target_minor = c->target_minor;
+	b.result.target_pay_minor = c->target_pay_minor;
+	b.result.omitted_months = c->omitted_months;
+	b.result.factor_ppm = c->factor_ppm;
+	b.result.factor_total = c->factor_total;
+	b.result.factor_target = c->factor_target;
 	find_row(&b, plan, line);
 	if (b.result.row && b.result.recorded)
-		add_tiers(&b,
-		          &(struct part){ b.result.component, b.result.row, own,
-		                          b.result.target_minor, .from = b.calculation.day_from });
+		add_tiers(&b, &(struct part){ b.result.component, b.result.row, own,
+		                              c->target_minor, .from = c->day_from });
 	else
 		add_rate(&b, PAY_RATE, (struct tier){ .base = own, .rate = line->rate_ppm });
-	/* Only a missing calculation or a missing plan can leave a remainder. */
-	for (size_t i = 0; i < STAGES; i++)
-		rest_minor -= stage_amount(&b, i);
-	rest_minor -= b.result.amount_minor;
-	add_amount(&b,
-	           !b.result.recorded && rest_minor >= -1 && rest_minor <= 1 ? PAY_ROUNDING
-	                                                                     : PAY_UNKNOWN,
-	           rest_minor);
-	for (size_t i = 0; i < STAGES; i++)
-		add_stage(&b, i);
+	add_stages(&b, line->amount_minor);
 	return b.result;
 }
 

@@ -80,6 +80,8 @@ int64_t attainment_of(int64_t total, int64_t target_minor);
 void explanation_put_json(const struct explanation *, struct arena *, struct json *);
 void explanation_put_text(const struct explanation *, struct str currency, struct arena *,
                           struct buf *out);
+/* Formats money or, if `items` is set, millionths of an item. */
+struct str counted_text(struct arena *, bool items, int64_t value, struct str currency);
 /* Returns "items", "margin", "attribute", "revenue" or "gross". */
 const char *component_basis_name(const struct plan_defined_component *);
 /* Returns a text such as "booked margin, category care". The row can be NULL. */

@@ -25,6 +25,14 @@ static struct str window_name(const struct plan_defined_component *component)
 	return component->window.ptr ? component->window : STR("deal");
 }
 
+struct str counted_text(struct arena *arena, bool items, int64_t value, struct str currency)
+{
+	if (!items)
+		return amount_text(arena, value, currency);
+	return value % PIECE ? fixed_point_text(arena, value, ITEM_DECIMALS)
+	                     : fixed_point_text(arena, value / PIECE, 0);
+}
+
 const char *component_basis_name(const struct plan_defined_component *component)
 {
 	if (!component_counts_money(component))
@@ -160,10 +168,7 @@ static struct str money(const struct printer *p, int64_t amount_minor)
 
 static struct str quantity(const struct printer *p, bool items, int64_t value)
 {
-	if (!items)
-		return money(p, value);
-	return value % PIECE ? fixed_point_text(p->arena, value, ITEM_DECIMALS)
-	                     : arena_printf(p->arena, "%" PRId64, value / PIECE);
+	return counted_text(p->arena, items, value, p->currency);
 }
 
 static struct str counted(const struct printer *p, int64_t value)

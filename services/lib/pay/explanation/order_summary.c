@@ -2,6 +2,7 @@
 #include "services/lib/pay/explanation/order_summary.h"
 
 #include "common/domain/line_tax.h"
+#include "services/lib/table/json_text.h"
 
 /* A voided order still lists its products, but they have no revenue or cost. */
 static const struct goods *uncounted_goods(const struct order *order, struct arena *arena)
@@ -62,12 +63,9 @@ static void put_product(const struct goods_group *group, bool show_costs, struct
 	json_put_i64(j, "quantity_milli", group->quantity_milli);
 	json_put_i64(j, "returned_milli", group->returned_milli);
 	json_put_i64(j, "revenue", group->revenue_minor);
-	if (show_costs && group->cost_unknown) {
-		json_put_str(j, "cost", str_of(NULL, 0));
-		json_put_str(j, "margin", str_of(NULL, 0));
-	} else if (show_costs) {
-		json_put_i64(j, "cost", group->cost_minor);
-		json_put_i64(j, "margin", group_margin(group));
+	if (show_costs) {
+		json_put_i64_or_null(j, "cost", !group->cost_unknown, group->cost_minor);
+		json_put_i64_or_null(j, "margin", !group->cost_unknown, group_margin(group));
 	}
 	json_close(j, '}');
 }

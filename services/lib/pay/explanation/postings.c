@@ -3,7 +3,7 @@
 
 #include <yyjson.h>
 
-#include "common/base/array.h"
+#include "common/base/id_map.h"
 #include "common/base/timestamp.h"
 #include "common/domain/calendar.h"
 #include "services/lib/pay/explanation/order_summary.h"
@@ -59,35 +59,28 @@ void posting_months_finish(struct posting_months *months, int32_t today)
 		add_month(months, day);
 }
 
-static void add_payee(struct str_list *payees, struct str payee_id, struct arena *arena)
-{
-	if (str_list_has(payees, payee_id))
-		return;
-	LIST_APPEND(arena, *payees, payee_id);
-}
-
 /* This includes the people whom an amendment has removed. */
 static struct str_list list_payees(const struct posting_search *search, struct arena *arena)
 {
 	const struct order *order = search->order;
 	const struct order_split_list *lists[] = { &order->splits, &order->managers,
 		                                   &order->internal.former };
-	struct str_list payees = { 0 };
+	struct id_map payees = ID_MAP(struct str, arena);
 
 	for (size_t list = 0; list < ARRAY_LENGTH(lists); list++)
 		for (uint32_t i = 0; i < lists[list]->count; i++)
-			add_payee(&payees, lists[list]->items[i].payee_id, arena);
+			id_map_get(&payees, lists[list]->items[i].payee_id);
 	for (uint32_t i = 0; i < order->overlays.count; i++)
-		add_payee(&payees, order->overlays.items[i].payee_id, arena);
+		id_map_get(&payees, order->overlays.items[i].payee_id);
 	for (uint32_t i = 0; i < order->internal.former_parts.count; i++)
-		add_payee(&payees, order->internal.former_parts.items[i].payee_id, arena);
+		id_map_get(&payees, order->internal.former_parts.items[i].payee_id);
 	for (uint32_t i = 0; i < order->internal.past_payees.count; i++)
-		add_payee(&payees, order->internal.past_payees.items[i], arena);
+		id_map_get(&payees, order->internal.past_payees.items[i]);
 	if (order->partner)
-		add_payee(&payees, order->partner->payee_id, arena);
+		id_map_get(&payees, order->partner->payee_id);
 	for (uint32_t i = 0; i < search->payees.count; i++)
-		add_payee(&payees, search->payees.items[i], arena);
-	return payees;
+		id_map_get(&payees, search->payees.items[i]);
+	return (struct str_list){ .items = payees.items, .count = payees.count };
 }
 
 struct matcher {
