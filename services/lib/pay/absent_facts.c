@@ -3,6 +3,7 @@
 
 #include "common/base/array.h"
 #include "common/base/message_text.h"
+#include "services/lib/pay/preview/recount.h"
 #include "services/lib/pay/used_fields.h"
 #include "services/orders/order_index.h"
 
@@ -18,23 +19,13 @@ struct absent_facts absent_facts_of(const struct reference *ref, struct arena *a
 		                      .plans = no_names };
 }
 
-/* Returns false if the set already had the name. */
-static bool add_name(struct id_map *names, struct str name)
-{
-	if (id_map_find(names, name))
-		return false;
-	id_map_get(names, arena_str(names->arena, name));
-	return true;
-}
-
 static void note_plan(struct absent_facts *s, const struct order_split *payee)
 {
 	const struct plan_defined *plan =
-		payee->plan_id.ptr ? reference_plan(s->ref, payee->plan_id, payee->plan_version)
-				   : NULL;
+		reference_plan(s->ref, payee->plan_id, payee->plan_version);
 	uintptr_t address = (uintptr_t)plan;
 
-	if (plan && add_name(&s->plans, str_of((const char *)&address, sizeof(address))))
+	if (plan && id_set_add(&s->plans, str_of((const char *)&address, sizeof(address))))
 		used_fields_add_plan(&s->used, plan);
 }
 
@@ -82,21 +73,21 @@ void absent_facts_add_order(struct absent_facts *s, const struct order *order)
 {
 	for (enum fact_id fact = 0; fact < FACT_COUNT; fact++)
 		if (plan_facts[fact].mapping_section && order_supplies(order, fact))
-			add_name(&s->fields, str_from_c(plan_facts[fact].mapping_fields[0]));
+			id_set_add(&s->fields, str_from_c(plan_facts[fact].mapping_fields[0]));
 	if (order->channel_id.ptr && !str_eq_c(order->channel_id, "direct"))
-		add_name(&s->fields, STR("channel_id"));
+		id_set_add(&s->fields, STR("channel_id"));
 	if (order->project_id.ptr)
-		add_name(&s->fields, STR("project_id"));
+		id_set_add(&s->fields, STR("project_id"));
 	FOR_EACH (const struct order_line, line, order->lines) {
 		if (!str_eq_c(line->product_id, "unspecified"))
-			add_name(&s->fields, STR("product_id"));
+			id_set_add(&s->fields, STR("product_id"));
 		if (line->category_id.ptr || line->product_category_id.ptr)
-			add_name(&s->fields, STR("category_id"));
+			id_set_add(&s->fields, STR("category_id"));
 	}
 	for (uint32_t i = 0; i < order->overlays.count; i++)
-		add_name(&s->roles, order->overlays.items[i].role);
+		id_set_add(&s->roles, order->overlays.items[i].role);
 	for (uint32_t i = 0; i < order->internal.attributes.count; i++)
-		add_name(&s->attributes, order->internal.attributes.items[i].name);
+		id_set_add(&s->attributes, order->internal.attributes.items[i].name);
 }
 
 static void note_order(void *self, int32_t partition, const struct cell *cell)
@@ -135,12 +126,12 @@ void absent_facts_add_field(struct absent_facts *s, struct str field)
 	const struct plan_fact *fact = fact_of_field(field);
 
 	if (!str_eq_c(field, "product_id"))
-		add_name(&s->fields, fact ? str_from_c(fact->mapping_fields[0]) : field);
+		id_set_add(&s->fields, fact ? str_from_c(fact->mapping_fields[0]) : field);
 }
 
 void absent_facts_add_payments(struct absent_facts *s)
 {
-	add_name(&s->fields, STR("paid_at"));
+	id_set_add(&s->fields, STR("paid_at"));
 }
 
 bool absent_facts_include(const struct absent_facts *s, struct str field)

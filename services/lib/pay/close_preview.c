@@ -4,6 +4,7 @@
 #include "common/base/array.h"
 #include "common/reference/pay_rules.h"
 #include "services/commissions/advance.h"
+#include "services/lib/pay/incomplete_orders.h"
 #include "services/lib/pay/preview/awards.h"
 #include "services/lib/query/shards.h"
 #include "services/scoreboard/closing.h"
@@ -60,7 +61,7 @@ static void on_write(void *self, const struct write *write)
 {
 	const struct close_preview *p = self;
 
-	p->request.write(p->request.self, write);
+	incomplete_orders_observe(p->request.incomplete_orders, write);
 }
 
 static void on_rejected(void *self, const struct preview_rejection *rejection)
@@ -214,11 +215,9 @@ static struct rc close_history(struct close_preview *p, int32_t end_day)
 	unsigned count = 0, closes_left = 0;
 
 	for (; count < HISTORY_MONTHS && day > payable_day; count++) {
-		struct period_name month = period_of(PERIOD_MONTH, day - 1);
-
 		day = period_first_day(PERIOD_MONTH, day - 1);
 		company[count] = query_aggregates(&q, STR("company"), STR("all"),
-		                                  arena_str(&p->memory, period_str(&month)));
+		                                  period_in_arena(PERIOD_MONTH, day, &p->memory));
 	}
 	TRY(query_run(&q));
 	for (; count > 0; day = period_end(PERIOD_MONTH, day)) {
@@ -276,7 +275,7 @@ struct rc close_preview_start(const struct close_preview_request *request, struc
 	                            !request->base.preview &&
 	                            options.workers[0].logic_version >= COMMISSIONS_ARREARS &&
 	                            options.workers[1].logic_version >= SCOREBOARD_LATE_AWARDS;
-	options.observer.write = request->write ? on_write : NULL;
+	options.observer.write = request->incomplete_orders ? on_write : NULL;
 	options.aggregates = (!request->reader || request->all_open_windows) &&
 	                     (p->participants.contests.count || p->participants.has_pool);
 	if (request->state.load)

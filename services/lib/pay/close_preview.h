@@ -40,9 +40,7 @@ struct close_preview_request {
 	/* A pay run leaves out held pay, and pays a share of the draws of an unfinished month. */
 	bool is_run;
 	int64_t draw_share_ppm;
-	/* This optional callback works like that of struct preview_observer. */
-	void (*write)(void *self, const struct write *);
-	void *self;
+	struct id_map *incomplete_orders; /* This is optional. See incomplete_orders.h. */
 };
 
 struct close_preview {

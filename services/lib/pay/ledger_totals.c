@@ -11,21 +11,18 @@ struct rc ledger_month_read(struct query *q, const struct reference *ref, int32_
 {
 	enum period_kind kind =
 		reference_periods(ref) >> PERIOD_MONTH & 1 ? PERIOD_MONTH : PERIOD_DAY;
-	struct period_name name = period_of(PERIOD_MONTH, first_day);
 	const struct figures *sales[MAX_MONTH_DAYS];
 	unsigned count = 0;
 
-	*out = (struct ledger_row){ .name = arena_str(q->arena, period_str(&name)) };
+	*out = (struct ledger_row){ .name = period_in_arena(PERIOD_MONTH, first_day, q->arena) };
 	if (!(reference_periods(ref) >> kind & 1))
 		return rc_fail(RC_REFUSED, "the month's totals are unknown, because the company's "
 		                           "periods include neither day nor month");
 	for (int32_t day = first_day; day < period_end(PERIOD_MONTH, first_day);
-	     day = period_end(kind, day)) {
-		name = period_of(kind, day);
+	     day = period_end(kind, day))
 		sales[count++] = QUERY_RECORD(q, figures,
 		                              KEY(KEY_SALES, STR("company"), STR("all"),
-		                                  arena_str(q->arena, period_str(&name))));
-	}
+		                                  period_in_arena(kind, day, q->arena)));
 	TRY(query_run_complete(q, &scoreboard_worker, STR("company:all")));
 	for (unsigned i = 0; i < count; i++) {
 		out->revenue_minor += sales[i]->revenue_minor;

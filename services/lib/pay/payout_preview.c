@@ -121,6 +121,7 @@ static void compare_statements(struct comparison *c, struct str payee_id, struct
 	struct pay after = closed_pay(&c->after, payee_id, month);
 	struct payout_change row = {
 		.settled = { .payee_id = payee_id,
+		             .month = month,
 		             .before_minor = before.settled_minor,
 		             .after_minor = after.settled_minor },
 		.earnings_minor = after.payable_minor - before.payable_minor,
@@ -130,7 +131,6 @@ static void compare_statements(struct comparison *c, struct str payee_id, struct
 	if (before.settled_minor == after.settled_minor && !row.earnings_minor && !row.debt_minor)
 		return;
 	*debt_minor += row.debt_minor;
-	row.settled.month = arena_str(c->arena, month);
 	row.settled.name =
 		arena_str(c->arena, reference_name(&c->proposed, STR("payee"), payee_id));
 	ARENA_APPEND(c->arena, c->result, row);
@@ -161,13 +161,12 @@ static struct rc compare_closes(struct comparison *c, struct preview *changed,
 	c->debts_minor = arena_zalloc(c->arena, payees.count * sizeof(*c->debts_minor));
 	for (int32_t month = c->first_month; needs_month(c, month);
 	     month = period_end(PERIOD_MONTH, month)) {
-		struct period_name name = period_of(PERIOD_MONTH, month);
+		struct str name = period_in_arena(PERIOD_MONTH, month, c->arena);
 
 		TRY(close_preview_month(&c->before, month, payees));
 		TRY(close_preview_month(&c->after, month, payees));
 		for (uint32_t i = 0; i < payees.count; i++)
-			compare_statements(c, payees.items[i], period_str(&name),
-			                   &c->debts_minor[i]);
+			compare_statements(c, payees.items[i], name, &c->debts_minor[i]);
 	}
 	SORT(c->result, pay_change_compare);
 	return OK;

@@ -43,19 +43,13 @@ static int compare_components(const void *a, const void *b)
 
 static struct str_list find_components(const struct payroll *payroll, struct arena *arena)
 {
-	struct str_list ids = { 0 };
+	struct id_map ids = ID_MAP(struct str, arena);
 
-	for (unsigned i = 0; i < payroll->count; i++) {
-		const struct statement_issued_line_list *lines = &payroll->statements[i]->lines;
-
-		for (uint32_t k = 0; k < lines->count; k++) {
-			ARENA_ROOM(arena, ids.items, ids.count, ids.room);
-			if (!str_list_has(&ids, lines->items[k].component_id))
-				ids.items[ids.count++] = lines->items[k].component_id;
-		}
-	}
-	SORT(ids, compare_components);
-	return ids;
+	for (unsigned i = 0; i < payroll->count; i++)
+		FOR_EACH (const struct statement_issued_line, line, payroll->statements[i]->lines)
+			id_map_get(&ids, line->component_id);
+	return (struct str_list){ .items = id_map_sort(&ids, compare_components),
+		                  .count = ids.count };
 }
 
 /* ---- sheets -------------------------------------------------------------------- */
@@ -115,15 +109,10 @@ static void begin_people(struct payroll_sheets *p)
 /* Returns the payee's team at the end of the month, or the last team of someone who has left. */
 static struct str team_of(const struct payroll_sheets *p, struct str payee_id)
 {
-	const struct reference *reference = p->reference;
-	int64_t at_ms = reference_person_last_ms(reference, payee_id, p->month_last_ms);
-	const struct person_defined *person = reference_person(reference, payee_id, at_ms);
-	struct str name;
+	struct str team_id = payroll_team(p->reference, payee_id, p->month_last_ms);
+	struct str name = reference_name(p->reference, STR("team"), team_id);
 
-	if (!person)
-		return str_of(NULL, 0);
-	name = reference_name(reference, STR("team"), person->team_id);
-	return name.ptr ? name : person->team_id;
+	return name.ptr ? name : team_id;
 }
 
 static void put_person(struct payroll_sheets *p, const struct statement_issued *s)

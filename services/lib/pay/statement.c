@@ -47,7 +47,6 @@ struct rc statement_read_or_preview(struct query *q, const struct reference_snap
                                     int32_t first_day, struct close_preview *preview,
                                     struct payee_month *out)
 {
-	struct period_name month = period_of(PERIOD_MONTH, first_day);
 	struct close_preview_request request = { .reference = snapshot->reference,
 		                                 .first_day = first_day,
 		                                 .now_ms = system_wall_ms(),
@@ -70,7 +69,7 @@ struct rc statement_read_or_preview(struct query *q, const struct reference_snap
 	else
 		out->statement = (struct statement_issued){
 			.payee_id = payee_id,
-			.period = arena_str(q->arena, period_str(&month)),
+			.period = period_in_arena(PERIOD_MONTH, first_day, q->arena),
 			.currency = snapshot_currency(snapshot, first_day),
 			.lines = { .items = arena_alloc(q->arena, 0) },
 		};
@@ -196,11 +195,9 @@ struct rc windows_read(struct query *q, struct fiscal_year fiscal, struct close_
 			totals = QUERY_RECORD(q, totals,
 			                      KEY(KEY_TOTALS, payee_id, period_str(&last)));
 		TRY(query_run(q));
-		for (uint32_t i = 0; i < totals->windows.count; i++) {
-			if (!str_eq(totals->windows.items[i].period, period))
-				continue;
-			LIST_APPEND(q->arena, *out, totals->windows.items[i]);
-		}
+		FOR_EACH (const struct totals_window, window, totals->windows)
+			if (str_eq(window->period, period))
+				LIST_APPEND(q->arena, *out, *window);
 	}
 	return OK;
 }
@@ -215,9 +212,7 @@ struct rc window_find(struct query *q, struct fiscal_year fiscal, struct close_p
 	*out = NULL;
 	if (month_parse(month, &day))
 		TRY(windows_read(q, fiscal, preview, payee_id, day, &windows));
-	for (uint32_t i = 0; i < windows.count && !*out; i++)
-		if (str_eq(windows.items[i].component_id, component_id))
-			*out = &windows.items[i];
+	*out = FIND_BY(windows, component_id, component_id);
 	return OK;
 }
 

@@ -15,7 +15,6 @@ struct run {
 	struct replay *orders;
 	int32_t partition;
 	int64_t rejected;
-	struct arena scratch;
 	struct rc status;
 };
 
@@ -152,16 +151,16 @@ static bool rate_again(const struct run *r, struct activity *visit)
 
 static void add_visits(struct run *r, const struct message *m)
 {
+	SCOPED_ARENA(scratch, 65536);
 	struct yyjson_val *entry;
 	struct activity visit;
 	struct block block;
 	struct fault fault;
 
-	arena_clear(&r->scratch);
-	if (!block_decode(m, &r->scratch, &block, &fault))
+	if (!block_decode(m, &scratch, &block, &fault))
 		return;
 	while ((entry = block_next(&block)) != NULL)
-		if (record_decode(&activity_type, entry, STR(""), &visit, &r->scratch, &fault) &&
+		if (record_decode(&activity_type, entry, STR(""), &visit, &scratch, &fault) &&
 		    rate_again(r, &visit))
 			preview_add_entry(r->history->commissions, &commissions_worker,
 			                  &activity_type, &visit);
@@ -202,14 +201,9 @@ struct rc pay_history_run(struct pay_history *history, struct reference_store *s
 	struct run r = { .history = history,
 		         .reference = { store, reference_store_newest_end(store),
 		                        history->published.logic_version } };
-	struct rc rc;
+	struct rc rc = replay_orders(&r, store);
 
-	arena_init(&r.scratch, 65536);
-	rc = replay_orders(&r, store);
 	replay_free(r.orders);
-	if (rc_ok(rc))
-		rc = add_other_pay(&r);
-	arena_release(&r.scratch);
 	*rejected = r.rejected;
-	return rc;
+	return rc_ok(rc) ? add_other_pay(&r) : rc;
 }

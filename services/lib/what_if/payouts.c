@@ -138,7 +138,7 @@ static struct rc load(void *self, const struct worker *worker, struct cell *cons
 
 static struct what_if_payee *payee_of(struct payouts *p, struct str id)
 {
-	return id_map_get(p->payees, arena_str(p->session->memory, id));
+	return id_map_intern(p->payees, id);
 }
 
 static void reset_totals(struct payouts *p)

@@ -183,13 +183,13 @@ static struct rc close_months(struct trial_run *t)
 	struct close_preview_request request = { .reference = t->result->reference,
 		                                 .first_day = t->first_month,
 		                                 .now_ms = letter_now_ms(),
-		                                 .write = trial_warnings_observe,
-		                                 .self = &t->warnings };
+		                                 .incomplete_orders = &t->warnings.orders };
 	const struct trial_event *e = t->events, *end = e + t->event_count;
 	struct close_preview *p = &t->preview;
 
 	t->warnings =
-		trial_warnings_of(&t->result->reference, &t->result->findings, t->session->memory);
+		(struct trial_warnings){ &t->result->reference, &t->result->findings,
+		                         ID_MAP(struct incomplete_order, t->session->memory) };
 	TRY(close_preview_start(&request, p));
 	for (int32_t day = t->first_month; day < t->report_end_day;
 	     day = period_end(PERIOD_MONTH, day)) {

@@ -22,7 +22,6 @@ struct overlay {
 	struct id_map ids;
 	struct str *keys; /* Each definition that is added has its message key here. */
 	bool up_to_date;
-	struct arena scratch;
 };
 
 bool proposed_plan_is_new(const struct reference_set *set, const struct definition *d)
@@ -69,14 +68,14 @@ static void add_proposed(struct overlay *o, int64_t end_offset)
 /* Stores the proposed plan under the version number and validity of a published version. */
 static bool replace_plan(struct overlay *o, const struct message *m, struct plan_defined plan)
 {
+	SCOPED_ARENA(scratch, 65536);
 	const struct plan_defined *published;
 	struct envelope envelope;
 	struct fault fault;
 
-	arena_clear(&o->scratch);
-	if (!envelope_decode(m, STR("reference"), 0, &o->scratch, &envelope, &fault) ||
+	if (!envelope_decode(m, STR("reference"), 0, &scratch, &envelope, &fault) ||
 	    !str_eq(envelope.event.type, STR("plan.defined")) ||
-	    !envelope_data(&envelope, &plan_defined_type, &o->scratch, &fault))
+	    !envelope_data(&envelope, &plan_defined_type, &scratch, &fault))
 		return false;
 	published = envelope.event.data;
 	plan.version = published->version;
@@ -113,7 +112,6 @@ struct rc proposed_reference_read(const struct reference_set *set, struct refere
 		             .keys = arena_zalloc(memory,
 		                                  set->document.count * sizeof(struct str)) };
 	int64_t next;
-	struct rc rc;
 
 	for (unsigned i = 0; i < set->document.count; i++) {
 		const struct definition *d = &set->document.definitions[i];
@@ -127,8 +125,5 @@ struct rc proposed_reference_read(const struct reference_set *set, struct refere
 		if (d->withdrawn)
 			id->last_withdrawal = i;
 	}
-	arena_init(&o.scratch, 65536);
-	rc = kafka_cluster_read(set->session->cluster, set->topic, 0, 0, on_record, &o, &next);
-	arena_release(&o.scratch);
-	return rc;
+	return kafka_cluster_read(set->session->cluster, set->topic, 0, 0, on_record, &o, &next);
 }

@@ -34,16 +34,15 @@ static void survey_file(const struct plan_trial_request *request, unsigned index
 		struct str target = text_of(r->object, "target_id");
 
 		if (str_starts(target, STR("payee:")))
-			id_map_get(&s->payees,
-			           arena_str(s->payees.arena, str_from(target, strlen("payee:"))));
+			id_map_intern(&s->payees, str_from(target, strlen("payee:")));
 		if (str_eq_c(kind, "company")) {
 			s->has_company = true;
 			s->company_file = index;
 		}
 		s->has_units |= str_eq_c(kind, "team");
 		s->has_people |= str_eq_c(kind, "person");
-		if (team.len && !id_map_find(&s->teams, team))
-			id_map_get(&s->teams, arena_str(s->teams.arena, team));
+		if (team.len)
+			id_map_intern(&s->teams, team);
 	}
 	document_release(&document);
 }

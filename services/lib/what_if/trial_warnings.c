@@ -5,21 +5,7 @@
 #include "services/commissions/quota.h"
 #include "services/commissions/window_parts.h"
 #include "services/lib/pay/absent_facts.h"
-#include "services/lib/pay/incomplete_orders.h"
 #include "services/orders/order_index.h"
-
-struct trial_warnings trial_warnings_of(const struct reference *ref, struct findings *findings,
-                                        struct arena *arena)
-{
-	return (struct trial_warnings){ ref, findings, ID_MAP(struct incomplete_order, arena) };
-}
-
-void trial_warnings_observe(void *self, const struct write *write)
-{
-	struct trial_warnings *w = self;
-
-	incomplete_orders_observe(&w->orders, write);
-}
 
 void trial_warnings_add_scores(const struct trial_warnings *w, const struct close_preview *preview)
 {

@@ -132,9 +132,7 @@ static void on_posted(void *self, const struct preview_posting *posting)
 
 	if (!month_parse(posting->earned_period, &day) || day < w->first_day || day >= w->end_day)
 		return;
-	payee = id_map_find(&w->payees, posting->payee_id);
-	if (!payee)
-		payee = id_map_get(&w->payees, arena_str(w->session->memory, posting->payee_id));
+	payee = id_map_intern(&w->payees, posting->payee_id);
 	payee->months_minor[w->scenario][civil_from_days(day).month - 1] += posting->amount_minor;
 	if (reference_plans_use(&w->references[w->scenario], USE_OUTSIDE_DRAW, component_id))
 		payee->outside_minor[w->scenario][civil_from_days(day).month - 1] +=

@@ -6,11 +6,12 @@
 #include "services/shared/fold.h"
 
 static struct rc submit_rankings(struct preview *preview, const struct close_participants *all,
-                                 struct str month, struct arena *arena, struct id_map *approximate)
+                                 struct str month, struct id_map *approximate)
 {
+	SCOPED_ARENA(arena, 4096);
 	const struct preview_options *options = preview_options_of(preview);
 	struct reference ref = { options->store, options->pin, scoreboard_worker.logic_version };
-	struct ranker ranker = { { options->records, preview }, &ref, all, arena, approximate };
+	struct ranker ranker = { { options->records, preview }, &ref, all, &arena, approximate };
 	struct contest_calls calls = { 0 };
 	int32_t day;
 
@@ -28,13 +29,8 @@ struct rc preview_decide_awards(struct preview *preview, const struct close_part
                                 struct str month, struct id_map *approximate)
 {
 	struct call pool = { .kind = STR("team"), .period = month, .run = PREVIEW_RUN - 1 };
-	struct arena arena;
-	struct rc rc;
 
-	arena_init(&arena, 4096);
-	rc = submit_rankings(preview, all, month, &arena, approximate);
-	arena_release(&arena);
-	TRY(rc);
+	TRY(submit_rankings(preview, all, month, approximate));
 	for (uint32_t i = 0; all->has_pool && i < all->teams.count; i++) {
 		pool.id = all->teams.items[i];
 		preview_add_entry(preview, &scoreboard_worker, &call_type, &pool);

@@ -180,13 +180,11 @@ struct rc pay_replay_first_day(struct pay_replay *r, int32_t *out)
 static int compare_inputs(const void *left, const void *right)
 {
 	const struct pay_input *a = left, *b = right;
-	int order = str_cmp(a->payee_id, b->payee_id);
 
-	if (!order)
-		order = COMPARE_NUMBERS(a->time_ms, b->time_ms);
-	if (!order)
-		order = str_cmp(a->source_id, b->source_id);
-	return order ? order : COMPARE_NUMBERS(a->sequence, b->sequence);
+	ORDER_BY(str_cmp(a->payee_id, b->payee_id));
+	ORDER_ASCENDING(a->time_ms, b->time_ms);
+	ORDER_BY(str_cmp(a->source_id, b->source_id));
+	return COMPARE_NUMBERS(a->sequence, b->sequence);
 }
 
 /* Sums name their units only if there is a leaderboard, so they are collected before each move. */

@@ -191,14 +191,13 @@ struct rc pay_scores_read(struct query *q, const struct pay_scores_request *requ
 
 int64_t score_pay(const struct score_component *score, const struct close *entry)
 {
-	struct part part = { .component = score->component,
-		             .row = &score->component->rows.items[score->row] };
+	const struct plan_defined_component *component = score->component;
+	const struct close_score *found =
+		FIND_BY(entry->scores, component_id, component->component_id);
+	struct part part = { .component = component, .row = &component->rows.items[score->row] };
 
-	for (uint32_t i = 0; i < entry->scores.count; i++) {
-		if (!str_eq(entry->scores.items[i].component_id, part.component->component_id))
-			continue;
-		part.total = money_min(money_max(entry->scores.items[i].value, 0), LIMIT_AMOUNT);
-		return money_min(parts_calculate(&part, 1).amount_minor, LIMIT_AMOUNT);
-	}
-	return 0;
+	if (!found)
+		return 0;
+	part.total = money_min(money_max(found->value, 0), LIMIT_AMOUNT);
+	return money_min(parts_calculate(&part, 1).amount_minor, LIMIT_AMOUNT);
 }

@@ -42,6 +42,7 @@ struct starting_value {
 
 struct preview {
 	struct preview_options options;
+	struct reference reference; /* The store and the pin of the options. */
 	struct stage stages[PREVIEW_WORKERS_MAX];
 	unsigned stage_count;
 	struct id_map kept;
@@ -139,7 +140,7 @@ static void use_first_value(struct id_map *values, struct str id, struct loaded 
 	struct starting_value *first = id_map_find(values, id);
 
 	if (!first) {
-		first = id_map_get(values, arena_str(values->arena, id));
+		first = id_map_intern(values, id);
 		first->loaded = loaded_copy(loaded, values->arena);
 	}
 	*loaded = first->loaded;
@@ -343,17 +344,11 @@ static struct preview_posting posting_of(const struct event *event, const struct
 	const struct commission *c = event->data;
 
 	if (type == &bonus_posted_type)
-		return (struct preview_posting){ event->type,
-			                         b->payee_id,
-			                         b->earned_period,
-			                         b->posted_period,
-			                         b->amount_minor,
-			                         NULL,
-			                         b };
-	return (struct preview_posting){
-		event->type, c->payee_id, c->earned_period, c->posted_period, c->amount_minor,
-		c,           NULL
-	};
+		return (struct preview_posting){ event->type,      b->payee_id,
+			                         b->earned_period, b->posted_period,
+			                         b->amount_minor,  .bonus = b };
+	return (struct preview_posting){ event->type,      c->payee_id,     c->earned_period,
+		                         c->posted_period, c->amount_minor, .commission = c };
 }
 
 static void report_pay(struct preview *p, const struct record_type *type,
@@ -431,7 +426,7 @@ static void on_ignored(void *self, int64_t offset, const char *reason)
 
 static void keep_value(struct preview *p, struct str id, struct str key, struct str text)
 {
-	struct kept_value *kept = id_map_get(&p->kept, arena_str(&p->memory, id));
+	struct kept_value *kept = id_map_intern(&p->kept, id);
 
 	kept->key = arena_str(&p->memory, key);
 	kept->text = arena_str(&p->memory, text);
@@ -476,7 +471,6 @@ static void add_stage(struct preview *p, struct preview_worker chosen)
 
 	*stage = (struct stage){ .preview = p, .worker = chosen.worker };
 	arena_init(&stage->queue.memory, BLOCK_BYTES);
-	buf_init(&stage->block, NULL);
 	stage->replay = replay_new(chosen.worker, &options, p->options.store, &sink);
 	replay_begin(stage->replay, 0, &start);
 }
@@ -493,7 +487,6 @@ static void inherit_records(struct preview *p)
 struct preview *preview_new(const struct preview_options *options)
 {
 	struct preview *p = memory_new(sizeof(*p));
-	struct reference ref = { .store = options->store };
 
 	*p = (struct preview){ .options = *options,
 		               .kept = ID_MAP(struct kept_value, &p->memory),
@@ -502,11 +495,11 @@ struct preview *preview_new(const struct preview_options *options)
 		               .starting_totals = ID_MAP(struct starting_value, &p->memory) };
 	if (!options->pin)
 		p->options.pin = reference_store_newest_end(options->store);
-	ref.pin = p->options.pin;
+	p->reference = (struct reference){ .store = options->store, .pin = p->options.pin };
 	p->keeps_entities =
-		options->aggregates && reference_has_contest_on(&ref, str_of(NULL, 0), 0);
-	p->keeps_postings =
-		options->aggregates && reference_has_contest_on(&ref, STR("commission"), 0);
+		options->aggregates && reference_has_contest_on(&p->reference, str_of(NULL, 0), 0);
+	p->keeps_postings = options->aggregates &&
+	                    reference_has_contest_on(&p->reference, STR("commission"), 0);
 	arena_init(&p->memory, BLOCK_BYTES);
 	arena_init(&p->scratch, BLOCK_BYTES);
 	if (options->base.preview)
@@ -648,7 +641,6 @@ static void add_change(struct preview *before, struct preview *after,
                        const struct starting_value *start, struct arena *arena,
                        struct pay_changes *changes)
 {
-	struct reference ref = { .store = after->options.store, .pin = after->options.pin };
 	struct pay_change change = { .before_minor = resulting_pay(before, start),
 		                     .after_minor = resulting_pay(after, start) };
 
@@ -656,15 +648,15 @@ static void add_change(struct preview *before, struct preview *after,
 		return;
 	change.payee_id = arena_str(arena, pay_entity.owner(start->id));
 	change.month = arena_str(arena, str_from(start->id, change.payee_id.len + 1));
-	change.name = arena_str(arena, reference_name(&ref, STR("payee"), change.payee_id));
+	change.name =
+		arena_str(arena, reference_name(&after->reference, STR("payee"), change.payee_id));
 	ARENA_APPEND(arena, *changes, change);
 }
 
 struct pay_changes preview_compare_pay(struct preview *before, struct preview *after,
                                        struct arena *arena)
 {
-	struct reference ref = { .store = after->options.store, .pin = after->options.pin };
-	const struct company_defined *company = reference_company(&ref, INT64_MAX - 1);
+	const struct company_defined *company = reference_company(&after->reference, INT64_MAX - 1);
 	struct pay_changes changes = { .currency = company ? arena_str(arena, company->currency)
 		                                           : STR("") };
 	const struct starting_value *loaded = after->root->starting_pay.items;

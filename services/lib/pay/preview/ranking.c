@@ -29,7 +29,7 @@ struct competition {
 	unsigned ranked;
 	struct competitor *items;
 	unsigned count;
-	struct arena scratch;
+	struct arena *scratch;
 };
 
 /* ---- scores from the aggregates ---------------------------------------------- */
@@ -104,7 +104,7 @@ static struct competitor competitor_of(const struct competition *c, const struct
 
 static struct rc read_scores(struct competition *c, const struct str_list *ids)
 {
-	struct query q = query_on(c->ranker->reader.stored.reader, &c->scratch);
+	struct query q = query_on(c->ranker->reader.stored.reader, c->scratch);
 
 	for (uint32_t next = 0; next < ids->count; arena_clear(q.arena)) {
 		struct score_read *reads =
@@ -148,9 +148,9 @@ static struct recount_search search_of(struct competition *c, enum recount_goal 
 		.last_day = ending->last_day,
 		.last_ms = ending->last_ms,
 		.for_ties = goal == FOR_TIES,
-		.entrants = ID_MAP(struct recounted, &c->scratch),
-		.payees = ID_MAP(struct str, &c->scratch),
-		.arena = &c->scratch,
+		.entrants = ID_MAP(struct recounted, c->scratch),
+		.payees = ID_MAP(struct str, c->scratch),
+		.arena = c->scratch,
 	};
 
 	for (const struct competitor *one = c->items; one < c->items + c->count; one++) {
@@ -239,7 +239,7 @@ static struct rc recount_and_sort(struct competition *c, enum recount_goal goal)
 		if (result)
 			note_missing(one, result, &s, goal);
 	}
-	arena_clear(&c->scratch);
+	arena_clear(c->scratch);
 	SORT(*c, contest_entry_compare);
 	return OK;
 }
@@ -301,16 +301,15 @@ static struct rc rank(struct competition *c, const struct str_list *ids,
 struct rc rank_contest(const struct ranker *r, const struct entrant *round,
                        const struct str_list *ids, struct contest_ranking *out)
 {
-	struct competition c = { .ranker = r, .round = round };
+	SCOPED_ARENA(scratch, 65536);
+	struct competition c = { .ranker = r, .round = round, .scratch = &scratch };
 	struct rc rc;
 
 	*out = (struct contest_ranking){ 0 };
 	if (!ids->count || !ranked_parse(round->contest->measure, &c.ranked))
 		return OK;
 	c.items = memory_new(ids->count * sizeof(*c.items));
-	arena_init(&c.scratch, 65536);
 	rc = rank(&c, ids, out);
-	arena_release(&c.scratch);
 	free(c.items);
 	return rc;
 }
@@ -318,24 +317,20 @@ struct rc rank_contest(const struct ranker *r, const struct entrant *round,
 struct rc rank_lost_score(const struct ranker *r, const struct entrant *winner, int64_t *out)
 {
 	struct competitor one = { 0 };
-	struct competition c = { .ranker = r, .round = winner, .items = &one };
+	SCOPED_ARENA(scratch, 65536);
+	struct competition c = { .ranker = r, .round = winner, .items = &one, .scratch = &scratch };
 	struct str id = winner->id;
 	struct recount_search s;
-	struct rc rc;
 
 	*out = 0;
 	if (!ranked_parse(winner->contest->measure, &c.ranked) || c.ranked == RANKED_VISITS)
 		return OK;
-	arena_init(&c.scratch, 65536);
-	rc = read_scores(&c, &(struct str_list){ .items = &id, .count = 1 });
-	if (rc_ok(rc) && c.count) {
-		one.needs_recount = true;
-		s = search_of(&c, FOR_LOST_SALES);
-		rc = run_search(&s, FOR_LOST_SALES);
-		*out = ((const struct recounted *)id_map_get(&s.entrants, id))->lost;
-	}
-	arena_release(&c.scratch);
-	return rc;
+	TRY(read_scores(&c, &(struct str_list){ .items = &id, .count = 1 }));
+	one.needs_recount = true;
+	s = search_of(&c, FOR_LOST_SALES);
+	TRY(run_search(&s, FOR_LOST_SALES));
+	*out = ((const struct recounted *)id_map_get(&s.entrants, id))->lost;
+	return OK;
 }
 
 static struct rc add_calls(const struct ranker *r, struct entrant round, struct contest_calls *out)

@@ -29,17 +29,17 @@ const void *records_query(const struct record_reader *r, struct query *q,
 struct reading {
 	const struct record_reader *reader;
 	const struct document_visitor *visitor;
-	struct arena scratch;
+	struct arena *scratch;
 };
 
 static bool visit_text(struct reading *r, struct str id, struct str text)
 {
 	const struct document_visitor *v = r->visitor;
-	void *record = arena_zalloc(&r->scratch, v->entity->type->size);
+	void *record = arena_zalloc(r->scratch, v->entity->type->size);
 
-	if (!data_decode(v->entity->type, text, record, &r->scratch))
+	if (!data_decode(v->entity->type, text, record, r->scratch))
 		return false;
-	v->visit(v->self, id, record, &r->scratch);
+	v->visit(v->self, id, record, r->scratch);
 	return true;
 }
 
@@ -49,32 +49,29 @@ static void visit_cell(void *self, int32_t partition, const struct cell *cell)
 
 	(void)partition;
 	if (cell->entity == r->visitor->entity)
-		r->visitor->visit(r->visitor->self, cell->id, cell->record, &r->scratch);
-	arena_clear(&r->scratch);
+		r->visitor->visit(r->visitor->self, cell->id, cell->record, r->scratch);
+	arena_clear(r->scratch);
 }
 
 void records_each_changed(const struct record_reader *reader, const struct document_visitor *v)
 {
-	struct reading r = { .reader = reader, .visitor = v };
+	SCOPED_ARENA(scratch, SCRATCH_BYTES);
+	struct reading r = { reader, v, &scratch };
 	const struct id_map *kept;
 
 	if (!reader->changes)
 		return;
-	arena_init(&r.scratch, SCRATCH_BYTES);
 	preview_each_entity(reader->changes, v->worker, visit_cell, &r);
 	kept = preview_kept_values(reader->changes);
 	for (unsigned i = 0; i < kept->count; i++) {
 		const struct kept_value *value = (const struct kept_value *)kept->items + i;
-		struct str id;
+		struct str id = str_from(value->key, v->entity->prefix.len);
 
-		if (!str_starts(value->key, v->entity->prefix))
-			continue;
-		id = str_from(value->key, v->entity->prefix.len);
-		if (!preview_entity(reader->changes, v->entity, id))
+		if (str_starts(value->key, v->entity->prefix) &&
+		    !preview_entity(reader->changes, v->entity, id))
 			must(visit_text(&r, id, value->text));
-		arena_clear(&r.scratch);
+		arena_clear(&scratch);
 	}
-	arena_release(&r.scratch);
 }
 
 static struct rc read_documents(struct reading *r, const struct str *ids, unsigned id_count)
@@ -82,7 +79,7 @@ static struct rc read_documents(struct reading *r, const struct str *ids, unsign
 	const struct stored_records *stored = &r->reader->stored;
 	const struct entity *entity = r->visitor->entity;
 	struct preview *changes = r->reader->changes;
-	struct query q = query_on(stored->reader, &r->scratch);
+	struct query q = query_on(stored->reader, r->scratch);
 	struct cell **cells = arena_alloc(q.arena, id_count * sizeof(void *));
 	struct loaded *loaded = arena_zalloc(q.arena, id_count * sizeof(*loaded));
 	struct str *keys = arena_alloc(q.arena, id_count * sizeof(*keys));
@@ -118,16 +115,14 @@ static unsigned round_size(const struct str_list *list, uint32_t first)
 struct rc records_each_stored(const struct record_reader *reader, const struct document_visitor *v,
                               const struct str_list *ids)
 {
-	struct reading r = { .reader = reader, .visitor = v };
-	struct rc rc = OK;
+	SCOPED_ARENA(scratch, SCRATCH_BYTES);
+	struct reading r = { reader, v, &scratch };
 
-	arena_init(&r.scratch, SCRATCH_BYTES);
-	for (uint32_t i = 0; i < ids->count && rc_ok(rc); i += KEYS_PER_ROUND) {
-		rc = read_documents(&r, &ids->items[i], round_size(ids, i));
-		arena_clear(&r.scratch);
+	for (uint32_t i = 0; i < ids->count; i += KEYS_PER_ROUND) {
+		TRY(read_documents(&r, &ids->items[i], round_size(ids, i)));
+		arena_clear(&scratch);
 	}
-	arena_release(&r.scratch);
-	return rc;
+	return OK;
 }
 
 /* ---- scans ------------------------------------------------------------------- */
@@ -158,9 +153,8 @@ static struct rc scan_step(const struct record_reader *r, const struct document_
 	redis_reader_add_scan(redis, str_from_c(cursor->text), v->entity->prefix, KEYS_PER_SCAN);
 	TRY(redis_reader_ask(redis, arena, &page));
 	TRY(advance(cursor, page, "SCAN"));
-	ids.items = arena_alloc(arena, page->items[1].count * sizeof(*ids.items));
-	for (; ids.count < page->items[1].count; ids.count++)
-		ids.items[ids.count] = str_from(page->items[1].items[ids.count].text, id_start);
+	FOR_EACH (const struct redis_answer, key, page->items[1])
+		LIST_APPEND(arena, ids, str_from(key->text, id_start));
 	return records_each_stored(r, v, &ids);
 }
 
@@ -168,14 +162,13 @@ struct rc records_scan(const struct record_reader *r, const struct document_visi
 {
 	struct scan_cursor cursor = { "0", .done = !r->stored.reader };
 	SCOPED_ARENA(scratch, SCRATCH_BYTES);
-	struct rc rc = OK;
 
-	for (unsigned step = 1; !cursor.done && rc_ok(rc); step++) {
-		rc = scan_step(r, v, &cursor, &scratch);
+	for (unsigned step = 1; !cursor.done; step++) {
+		TRY(scan_step(r, v, &cursor, &scratch));
 		cursor.done |= r->stored.interactive && step == MAX_INTERACTIVE_SCANS;
 		arena_clear(&scratch);
 	}
-	return rc;
+	return OK;
 }
 
 static struct rc read_members(struct query *q, const char *verb, const struct str *keys,

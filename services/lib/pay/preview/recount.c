@@ -79,12 +79,10 @@ struct str_list recount_monthly_keys(const struct recount_search *s, enum key_fa
 struct rc recount_list_orders(const struct recount_search *s, member_fn *each, void *self)
 {
 	const struct str *payees = s->payees.items;
-	struct str_list keys = { .items =
-		                         arena_alloc(s->arena, s->payees.count * sizeof(*payees)) };
+	struct str_list keys = { 0 };
 
-	for (; keys.count < s->payees.count; keys.count++)
-		keys.items[keys.count] =
-			key_with_id(KEY_PAYEE_ORDERS, payees[keys.count], s->arena);
+	for (unsigned i = 0; i < s->payees.count; i++)
+		LIST_APPEND(s->arena, keys, key_with_id(KEY_PAYEE_ORDERS, payees[i], s->arena));
 	return records_each_member(s->reader, "ZSCAN", &keys, each, self);
 }
 

@@ -55,7 +55,7 @@ static void add_posting(const struct recount_search *s, struct id_map *sources, 
 
 	if (record.day < s->first_day || record.day > s->last_day)
 		return;
-	source = id_map_get(sources, arena_str(s->arena, id));
+	source = id_map_intern(sources, id);
 	posting = arena_alloc(s->arena, sizeof(*posting));
 	place = &source->postings;
 	while (*place && (*place)->record.time_ms < record.time_ms)
@@ -198,9 +198,7 @@ static void count_all_remaining(struct pay_search *p)
 static bool plan_pays_on(const struct reference *ref, const struct order *order,
                          const struct order_split *payee, struct counted what)
 {
-	const struct plan_defined *plan =
-		payee->plan_id.ptr ? reference_plan(ref, payee->plan_id, payee->plan_version)
-				   : NULL;
+	const struct plan_defined *plan = reference_plan(ref, payee->plan_id, payee->plan_version);
 	const struct order_line *line = rating_first_line(order, plan);
 	int64_t rate;
 	unsigned row;

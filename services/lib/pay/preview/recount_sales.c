@@ -57,8 +57,7 @@ struct candidate {
 static void add_candidate(void *self, struct str key, struct str id, struct str time,
                           struct arena *scratch)
 {
-	struct id_map *candidates = self;
-	struct candidate *candidate = id_map_get(candidates, arena_str(candidates->arena, id));
+	struct candidate *candidate = id_map_intern(self, id);
 
 	(void)key, (void)scratch;
 	candidate->created_ms = integer_or(time, 0);

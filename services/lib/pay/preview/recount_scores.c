@@ -35,25 +35,22 @@ static struct rc count_month(struct recount_search *s, int32_t month)
 {
 	struct pay_scores_request request = { s->reference, id_set_list(&s->payees), month,
 		                              s->last_ms, s->reader->changes };
-	struct id_map scored = ID_MAP(struct str, s->arena), ids = scored;
+	struct id_map scored = ID_MAP(struct str, s->arena);
 	struct document_visitor totals = { &commissions_worker, &totals_entity, note_scored,
 		                           &scored };
 	struct query q = query_on(s->reader->stored.reader, s->arena);
 	struct pay_scores scores;
-	struct str_list list;
+	struct str_list ids = { 0 };
 
 	TRY(pay_scores_read(&q, &request, &scores));
-	for (const struct close *one = scores.entries; one < scores.entries + s->payees.count;
-	     one++)
+	FOR_EACH_N (const struct close, one, scores.entries, s->payees.count)
 		if (one->scores.count)
-			id_set_add(&ids, month_id(s->arena, one->payee_id, one->period));
+			LIST_APPEND(s->arena, ids, month_id(s->arena, one->payee_id, one->period));
 	if (!ids.count)
 		return OK;
-	list = id_set_list(&ids);
 	records_each_changed(s->reader, &totals);
-	TRY(records_each_stored(s->reader, &totals, &list));
-	for (const struct close *one = scores.entries; one < scores.entries + s->payees.count;
-	     one++)
+	TRY(records_each_stored(s->reader, &totals, &ids));
+	FOR_EACH_N (const struct close, one, scores.entries, s->payees.count)
 		if (one->scores.count &&
 		    !id_map_find(&scored, month_id(s->arena, one->payee_id, one->period)))
 			count_entry(s, one, month);
