@@ -175,22 +175,23 @@ static struct rc send_closed(struct closing *c, const struct period_closed *clos
 
 /* Opening the set fences other publishers, so the reference data read afterwards is final. If a
  * contest or pool has changed since the awards were decided, the month stays open. */
-static struct rc mark_closed(struct closing *c, struct reference_set *set)
+static struct rc mark_closed(struct closing *c)
 {
 	int64_t decided_offset = c->snapshot->participants.awards_offset;
 	struct period_closed record;
+	SCOPED_REFERENCE_SET(set);
 
-	TRY(reference_set_open(set, c->session, false));
+	TRY(reference_set_open(&set, c->session, false));
 	TRY(closing_read_reference(c));
 	if (c->result->closed || c->snapshot->participants.awards_offset != decided_offset)
 		return OK;
 	TRY(audit_start(c->session->audit));
 	record = closing_record(c);
 	TRY(send_closed(c, &record));
-	TRY(reference_set_write(set));
+	TRY(reference_set_write(&set));
 	for (unsigned i = 0; i < c->fleet_count; i++)
-		TRY(reference_set_mark(set, &c->fleets[i]));
-	TRY(reference_set_commit(set));
+		TRY(reference_set_mark(&set, &c->fleets[i]));
+	TRY(reference_set_commit(&set));
 	c->result->closed = true;
 	return OK;
 }
@@ -279,14 +280,8 @@ struct rc closing_commit(struct closing *c)
 {
 	TRY(read_versions(c));
 	while (!c->result->closed) {
-		struct reference_set set;
-		struct rc rc;
-
 		TRY(decide_awards(c));
-		reference_set_init(&set);
-		rc = mark_closed(c, &set);
-		reference_set_release(&set);
-		TRY(rc);
+		TRY(mark_closed(c));
 	}
 	return rc_within(issue_statements(c),
 	                 "%.*s is closed, but not all statements are issued: run it again",

@@ -44,17 +44,13 @@ static bool is_affected(const struct reference_set *set, struct str alert_key)
 
 /* ---- affected alerts -------------------------------------------------------- */
 
-static void add_alert(struct affected_alerts *c, struct str alert_key)
-{
-	struct arena *memory = c->set->session->memory;
-
-	LIST_APPEND(memory, c->keys, arena_str(memory, alert_key));
-}
-
 /* A firing alert can be added twice, which is harmless. */
 static struct rc add_disabled(void *self, struct str name)
 {
-	add_alert(self, str_from(name, key_prefix(KEY_ALERT).len));
+	struct affected_alerts *c = self;
+	struct arena *memory = c->set->session->memory;
+
+	LIST_APPEND(memory, c->keys, arena_str(memory, str_from(name, key_prefix(KEY_ALERT).len)));
 	return OK;
 }
 
@@ -69,7 +65,7 @@ static struct rc find_alerts(struct affected_alerts *c)
 	TRY(redis_admin_value(redis, key_prefix(KEY_FIRING_ALERTS), memory, &firing));
 	for (unsigned i = 0; i + 1 < firing.count; i += 2)
 		if (is_affected(c->set, firing.items[i]))
-			add_alert(c, firing.items[i]);
+			LIST_APPEND(memory, c->keys, firing.items[i]);
 	FOR_EACH_N (const struct definition, d, document->definitions, document->count) {
 		const struct rule_defined *before = is_new_rule(d) ? rule_before(c->set, d) : NULL;
 		struct str prefix[] = { key_prefix(KEY_ALERT), before ? before->alert : STR(""),

@@ -189,16 +189,19 @@ const struct definition *catalog_version(const struct catalog *catalog, struct s
 	return NULL;
 }
 
-void catalog_each(const struct catalog *catalog, const char *kind,
-                  void (*each)(void *self, struct str id, const void *record), void *self)
+const struct chain *catalog_chains(const struct catalog *catalog)
 {
-	for (const struct chain *chain = catalog->first; chain; chain = chain->next) {
-		const struct definition *d =
-			strcmp(chain->kind->word, kind) == 0 ? chain_alive(chain) : NULL;
+	return catalog->first;
+}
 
-		if (d)
-			each(self, chain->id, d->record);
-	}
+const struct definition *catalog_next_known(const struct chain **cursor, const char *kind)
+{
+	const struct definition *d = NULL;
+
+	for (; *cursor && !d; *cursor = (*cursor)->next)
+		if (strcmp((*cursor)->kind->word, kind) == 0)
+			d = chain_alive(*cursor);
+	return d;
 }
 
 void catalog_each_version(const struct catalog *catalog, const char *kind,
@@ -286,16 +289,9 @@ void catalog_add_published(void *self, const struct message *message)
 	definition = arena_zalloc(arena, sizeof(*definition));
 	definition->kind = kind;
 	definition->withdrawn = withdrawn;
-	definition->record = record;
+	definition_set_record(definition, record);
 	definition->where = STR("published");
 	definition->inherits_date = message_header(message, STR(INHERITED_DATE_HEADER)) != NULL;
-	definition->id =
-		record_str(definition_type(definition), definition->record, kind->id_field);
-	definition->from_ms = record_int(definition_type(definition), definition->record,
-	                                 "valid_from", SINCE_EVER);
-	definition->to_ms = withdrawn ? UNTIL_REPLACED
-	                              : record_int(kind->defined_type, definition->record,
-	                                           "valid_to", UNTIL_REPLACED);
 	add(catalog, definition, false);
 	if (kind == kind_find(STR("company")))
 		published_company(catalog, definition);
@@ -440,11 +436,6 @@ static int unit_rank(struct str kind)
 	return str_eq(kind, STR("region")) ? 2 : str_eq(kind, STR("city")) ? 1 : 0;
 }
 
-static const struct unit_defined *unit_known(const struct catalog *catalog, struct str id)
-{
-	return catalog_known(catalog, "unit", id);
-}
-
 /* Whom plans and prizes pay; they come in the same files or were published before. */
 static void check_payee(const struct catalog *catalog, const struct definition *d, const char *path,
                         struct str payee_id, struct findings *f)
@@ -462,7 +453,7 @@ static void check_unit(const struct catalog *catalog, const struct definition *d
 	check_payee(catalog, d, "/fund_id", unit->fund_id, f);
 	if (!unit->parent_id.ptr)
 		return;
-	parent = unit_known(catalog, unit->parent_id);
+	parent = catalog_known(catalog, "unit", unit->parent_id);
 	if (!parent)
 		findings_error(f, d->where, "/parent_id: unknown unit %.*s",
 		               STR_ARG(unit->parent_id));
@@ -478,7 +469,7 @@ static void check_person(const struct catalog *catalog, const struct definition 
 {
 	const struct person_defined *person = d->record;
 
-	if (!unit_known(catalog, person->team_id))
+	if (!catalog_known(catalog, "unit", person->team_id))
 		findings_error(f, d->where, "/team_id: unknown team %.*s",
 		               STR_ARG(person->team_id));
 }

@@ -47,9 +47,12 @@ bool catalog_held(const struct catalog *, const struct kind *, struct str id, in
 /* That version of the plan, or NULL. */
 const struct definition *catalog_version(const struct catalog *, struct str plan_id,
                                          int64_t version);
-/* Calls for the id of every record of the kind that is in force at some time. */
-void catalog_each(const struct catalog *, const char *kind,
-                  void (*each)(void *self, struct str id, const void *record), void *self);
+/* Points `d` at one definition of each ID of the kind that is effective at some time. */
+#define FOR_EACH_KNOWN(d, catalog, kind)                                                     \
+	for (const struct chain *d##_at_ = catalog_chains(catalog); d##_at_; d##_at_ = NULL) \
+		for (const struct definition *d = NULL; (d = catalog_next_known(&d##_at_, kind));)
+const struct chain *catalog_chains(const struct catalog *);
+const struct definition *catalog_next_known(const struct chain **cursor, const char *kind);
 /* Visits every definition of the kind, including those that were replaced or withdrawn. */
 void catalog_each_version(const struct catalog *, const char *kind,
                           void (*each)(void *self, const struct definition *), void *self);

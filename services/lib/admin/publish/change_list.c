@@ -76,8 +76,8 @@ static void fill_group(struct change_group *group, const struct catalog *catalog
 			continue;
 		if (group->total++ >= CHANGE_LIST_MAX_RECORDS)
 			continue;
-		ARENA_ROOM(arena, group->records, group->count, capacity);
-		group->records[group->count++] = describe(catalog, &table, d);
+		ARENA_APPEND_N(arena, group->records, group->count, capacity,
+		               describe(catalog, &table, d));
 	}
 }
 

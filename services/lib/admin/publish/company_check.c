@@ -20,9 +20,8 @@ static struct rc find_event(struct session *session, const struct fleet *fleet, 
 	for (int32_t p = 0; p < fleet->partitions; p++) {
 		*found |= spans[p].start > 0; /* Deleted records may have been events. */
 		for (int64_t at = 0; !*found && at < spans[p].end; at += SCAN_RECORDS) {
-			struct log_span step = { at, at + SCAN_RECORDS };
+			struct log_span step = { at, MIN(at + SCAN_RECORDS, spans[p].end) };
 
-			step.end = MIN(step.end, spans[p].end);
 			TRY(session_read_through(session, fleet->topic, p, step, note_event,
 			                         found));
 		}
@@ -66,7 +65,8 @@ static struct rc check_change(const struct reference_set *set, const struct defi
 {
 	bool year_changes = start_month(before) != start_month(after), found;
 
-	if (!year_changes && (set->force || str_eq(payable_from(before), payable_from(after))))
+	if (!year_changes &&
+	    (set->document.force || str_eq(payable_from(before), payable_from(after))))
 		return OK;
 	TRY(has_events(set->session, before != NULL, &found));
 	if (found && year_changes)

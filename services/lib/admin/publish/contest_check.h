@@ -7,9 +7,9 @@
 #ifndef TALLY_ADMIN_CONTEST_CHECK_H
 #define TALLY_ADMIN_CONTEST_CHECK_H
 
-#include "services/lib/admin/publish/catalog.h"
+#include "services/lib/admin/publish/record_check.h"
 
-void contest_check(const struct catalog *, const struct definition *, struct findings *);
-void pool_check(const struct catalog *, const struct definition *, struct findings *);
+void contest_check(const struct record_check *);
+void pool_check(const struct record_check *);
 
 #endif

@@ -54,21 +54,17 @@ static struct str list_kinds(struct buf *out)
 	return buf_str(out);
 }
 
-static const struct kind *kind_written(const char *word)
-{
-	return kind_find(scope_is_unit(str_from_c(word)) ? STR("unit") : str_from_c(word));
-}
-
-static void unknown_kind(const char *word, struct str where, struct findings *findings)
+static void report_kind(const char *word, struct str where, struct findings *findings)
 {
 	struct spelling near = spelling_of(str_from_c(word));
 	SCOPED_BUF(names);
-	struct str all;
+	struct str all = list_kinds(&names);
 
-	all = list_kinds(&names);
-	for (const struct kind *kind = kinds; kind->word; kind++)
+	for (const struct kind *kind = kinds; word && kind->word; kind++)
 		spelling_try(&near, str_from_c(kind->word));
-	if (near.best.ptr)
+	if (!word)
+		findings_error(findings, where, "/kind: missing; use %.*s", STR_ARG(all));
+	else if (near.best.ptr)
 		findings_error(findings, where,
 		               "/kind: unknown kind \"%s\"; did you mean \"%.*s\"?", word,
 		               STR_ARG(near.best));
@@ -77,13 +73,9 @@ static void unknown_kind(const char *word, struct str where, struct findings *fi
 		               STR_ARG(all));
 }
 
-static void missing_kind(struct str where, struct findings *findings)
+static const struct kind *kind_written(const char *word)
 {
-	SCOPED_BUF(names);
-	struct str all;
-
-	all = list_kinds(&names);
-	findings_error(findings, where, "/kind: missing; use %.*s", STR_ARG(all));
+	return kind_find(scope_is_unit(str_from_c(word)) ? STR("unit") : str_from_c(word));
 }
 
 /* ---- dates and zones --------------------------------------------------- */
@@ -133,7 +125,7 @@ static void expand_date(const struct decoding *d, json_t *object, const char *fi
 /* Returns the field's text if it is a date rather than a timestamp. */
 static struct str date_in(const struct decoding *d, const json_t *object, const char *field)
 {
-	struct str text = str_from_c(json_string_value(json_object_get(object, field)));
+	struct str text = member_text(object, field);
 	int32_t day;
 
 	return text.ptr && date_parse(text, &day) ? arena_str(&d->document->memory, text)
@@ -156,11 +148,9 @@ static void expand_zone(const struct decoding *d, json_t *object, struct str whe
 	for (uint32_t i = 0; i < info.count; i++) {
 		char at[24];
 		size_t len = timestamp_format(info.transitions[i].at_ms, at);
-		json_t *one = json_object();
 
-		json_object_set_new(one, "at", json_stringn(at, len));
-		json_object_set_new(one, "offset_s", json_integer(info.transitions[i].offset_s));
-		json_array_append_new(list, one);
+		json_array_append_new(list, json_pack("{ss% si}", "at", at, len, "offset_s",
+		                                      info.transitions[i].offset_s));
 	}
 	json_object_set_new(object, "first_offset_s", json_integer(info.first_offset_s));
 	json_object_set_new(object, "transitions", list);
@@ -219,11 +209,6 @@ static const void *decode_data(const struct decoding *d, const struct record_typ
 	}
 	field_error_add(type, data, &fault, where, d->findings);
 	return NULL;
-}
-
-static struct str text_in(const json_t *object, const char *field)
-{
-	return str_from_c(json_string_value(json_object_get(object, field)));
 }
 
 /* ---- records of one id ------------------------------------------------- */
@@ -286,14 +271,14 @@ static const struct definition *changed_by(const struct decoding *d, const struc
                                            const json_t *data)
 {
 	const struct document *document = d->document;
-	struct str id = text_in(data, kind->id_field);
+	struct str id = member_text(data, kind->id_field);
 	const json_t *from = json_object_get(data, "valid_from");
 	int64_t at_ms = from ? SINCE_EVER : document->now_ms;
 	bool is_plan = kind->defined_type == &plan_defined_type;
 	const struct definition *own, *published = NULL;
 
 	if (!id.ptr ||
-	    (json_is_string(from) && !timestamp_parse(text_in(data, "valid_from"), &at_ms)))
+	    (json_is_string(from) && !timestamp_parse(member_text(data, "valid_from"), &at_ms)))
 		return NULL;
 	own = find_before(document, kind, id, !from && is_plan ? UNTIL_REPLACED : at_ms);
 	if (document->catalog && !from && is_plan)
@@ -341,7 +326,7 @@ static bool lacks_column(const struct decoding *d, const struct kind *kind, cons
                          struct str where)
 {
 	const struct record_type *type = kind->defined_type;
-	struct str id = text_in(data, kind->id_field);
+	struct str id = member_text(data, kind->id_field);
 
 	for (unsigned i = 0; id.ptr && i < type->field_count; i++) {
 		const struct field *field = &type->fields[i];
@@ -358,6 +343,17 @@ static bool lacks_column(const struct decoding *d, const struct kind *kind, cons
 }
 
 /* ---- records ----------------------------------------------------------- */
+
+void definition_set_record(struct definition *d, const void *record)
+{
+	const struct record_type *type = definition_type(d);
+
+	d->record = record;
+	d->id = record_str(type, record, d->kind->id_field);
+	d->from_ms = record_int(type, record, "valid_from", SINCE_EVER);
+	d->to_ms = d->withdrawn ? UNTIL_REPLACED
+	                        : record_int(type, record, "valid_to", UNTIL_REPLACED);
+}
 
 /* Returns NULL after adding an error to the findings. */
 static struct definition *decode_as(const struct decoding *d, const struct kind *kind,
@@ -413,15 +409,11 @@ static struct definition *decode_as(const struct decoding *d, const struct kind 
 		plan_fields_check_ignored(&plan, definition.record, where, d->findings);
 	/* A sheet of base rates inherits its components, whose meaning must not change. */
 	definition.plan_format = written->is_row && !sheet_rows ? 0 : plan.format;
-	definition.id = record_str(type, definition.record, kind->id_field);
-	definition.from_ms = record_int(type, definition.record, "valid_from", SINCE_EVER);
+	definition_set_record(&definition, definition.record);
 	definition.inherits_date = definition.from_ms != SINCE_EVER && reference_needs_date(type) &&
 	                           !json_object_get(written->object, "valid_from") &&
 	                           d->document->catalog &&
 	                           catalog_has_closed_months(d->document->catalog);
-	definition.to_ms =
-		withdrawn ? UNTIL_REPLACED
-			  : record_int(type, definition.record, "valid_to", UNTIL_REPLACED);
 	if (definition.to_ms <= definition.from_ms)
 		findings_error(d->findings, where, "/valid_to: not after valid_from");
 	joined = written->is_row && !withdrawn ? join(d, &definition) : NULL;
@@ -464,7 +456,7 @@ static void keep_withdrawn(const struct kind *kind, json_t *data)
 static struct str extract_last_day(const struct decoding *d, json_t *data,
                                    const struct raw_record *written)
 {
-	struct str text = text_in(data, TABLE_LAST_DAY);
+	struct str text = member_text(data, TABLE_LAST_DAY);
 	int32_t day;
 
 	if (!json_object_get(data, TABLE_LAST_DAY))
@@ -506,14 +498,14 @@ static void end_after(const struct decoding *d, const struct kind *kind, struct 
 	json_object_set(data, kind->id_field, json_object_get(written->object, kind->id_field));
 	json_object_set_new(data, "valid_from", json_stringn(end_date.ptr, end_date.len));
 	expand_date(d, data, "valid_from", written->where);
-	(void)timestamp_parse(text_in(data, "valid_from"), &gone_ms);
+	(void)timestamp_parse(member_text(data, "valid_from"), &gone_ms);
 	if (defined) {
 		defined->has_last_day = true;
 		defined->gone_ms = gone_ms;
 		if (gone_ms <= defined->from_ms)
 			findings_error(d->findings, written->where, "/last_day: before valid_from");
 	}
-	if (!has_end(d->document, kind, text_in(data, kind->id_field), gone_ms))
+	if (!has_end(d->document, kind, member_text(data, kind->id_field), gone_ms))
 		end = decode_as(d, kind, true, data, written);
 	if (end)
 		end->is_last_day = true;
@@ -526,10 +518,8 @@ static const struct kind *kind_of(const struct decoding *d, const struct raw_rec
 	const json_t *withdrawn = json_object_get(written->object, "withdrawn");
 	const struct kind *kind = word ? kind_written(word) : NULL;
 
-	if (!word)
-		missing_kind(written->where, d->findings);
-	else if (!kind)
-		unknown_kind(word, written->where, d->findings);
+	if (!kind)
+		report_kind(word, written->where, d->findings);
 	else if (withdrawn && !json_is_boolean(withdrawn))
 		findings_error(d->findings, written->where, "/withdrawn: neither true nor false");
 	else
@@ -564,7 +554,7 @@ static bool resolve_unit_kind(const struct decoding *d, json_t *data,
 static bool ends_others(const struct decoding *d, const struct kind *kind, const json_t *data,
                         bool withdrawn, const struct raw_record *written)
 {
-	struct str id = text_in(data, kind->id_field);
+	struct str id = member_text(data, kind->id_field);
 	const struct field *rows = kind_rows(kind);
 
 	if (!written->is_row || !rows ||
@@ -632,8 +622,8 @@ static void add_company(struct decoding *d, const struct raw_record *written)
 	record.zone = (struct zone){ list, info.count, info.first_offset_s };
 	expand_date(&own, object, "valid_from", written->where);
 	expand_date(&own, object, "valid_to", written->where);
-	timestamp_parse(text_in(object, "valid_from"), &record.from_ms);
-	timestamp_parse(text_in(object, "valid_to"), &record.to_ms);
+	timestamp_parse(member_text(object, "valid_from"), &record.from_ms);
+	timestamp_parse(member_text(object, "valid_to"), &record.to_ms);
 	zone_history_add(&d->zones, &record, arena);
 }
 

@@ -102,6 +102,8 @@ void document_add_text(struct document *, const char *name, struct str text, str
 void document_decode(struct document *, const struct zone_history *published, struct findings *);
 
 void document_add(struct document *, const struct definition *);
+/* Sets the record, and reads its ID and validity. `kind` and `withdrawn` must be set first. */
+void definition_set_record(struct definition *, const void *record);
 
 /* The zone of a company record; its transitions live in the arena. */
 struct zone company_zone(const void *company_defined, struct arena *);

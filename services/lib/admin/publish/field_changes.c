@@ -130,11 +130,11 @@ static void add_record(struct comparison *c, const struct record_type *type, con
 struct field_changes field_changes_of(const struct record_table *table, const void *before,
                                       const void *after)
 {
-	struct arena scratch, *arena = table->memory;
+	SCOPED_ARENA(scratch, 8192);
+	struct arena *arena = table->memory;
 	struct comparison c = { *table, ID_MAP(struct field_change, &scratch), true };
 	struct field_changes changes = { 0 };
 
-	arena_init(&scratch, 8192);
 	c.table.memory = &scratch;
 	add_record(&c, table->kind->defined_type, after, STR(""));
 	c.is_after = false;
@@ -149,6 +149,5 @@ struct field_changes field_changes_of(const struct record_table *table, const vo
 				arena_str(arena, value->after), value->is_keyword
 			};
 	}
-	arena_release(&scratch);
 	return changes;
 }

@@ -81,16 +81,20 @@ static bool has_year(const struct definition *d, const struct target_defined_row
 	return target_has_row(d ? d->record : NULL, like);
 }
 
+static int64_t year_start_ms(const struct zone_history *zones, int64_t year)
+{
+	int32_t day = days_from_civil((struct civil_date){ (int32_t)year, 1, 1 });
+
+	return zones->count ? zone_history_day_start(zones, day) : day * MS_PER_DAY;
+}
+
 /* A record that starts or ends during a year can hide a row for the rest of that year. */
 static void check_year_end(const struct chain *chain, const struct definition *d,
                            const struct target_defined_row *row, const struct document *document,
                            struct findings *f)
 {
 	const struct chain published = chain_published(chain);
-	int32_t end_day = days_from_civil((struct civil_date){ (int32_t)row->year + 1, 1, 1 });
-	int64_t last_ms = (document->zones.count ? zone_history_day_start(&document->zones, end_day)
-	                                         : end_day * MS_PER_DAY) -
-	                  1;
+	int64_t last_ms = year_start_ms(&document->zones, row->year + 1) - 1;
 	const struct definition *last = chain_at(chain, last_ms);
 	char date[24];
 
@@ -121,10 +125,7 @@ static void check_target(const struct chain *chain, const struct definition *d,
 
 	for (uint32_t i = 0; i < target->rows.count && !document->trial; i++) {
 		const struct target_defined_row *row = &target->rows.items[i];
-		int32_t first = days_from_civil((struct civil_date){ (int32_t)row->year, 1, 1 });
-		int64_t at_ms = document->zones.count
-		                        ? zone_history_day_start(&document->zones, first)
-		                        : first * MS_PER_DAY;
+		int64_t at_ms = year_start_ms(&document->zones, row->year);
 		const struct definition *then = chain_at(chain, at_ms);
 
 		check_year_end(chain, d, row, document, f);

@@ -1,19 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/publish/id_check.h"
 
-#include "common/base/hash.h"
-#include "common/base/table.h"
+#include "common/base/id_map.h"
 
 #define DIGITS_KEPT 15 /* The precision of numbers in a spreadsheet. */
 
 /* A published ID that the document lacks, with its normalized form. */
 struct missing {
 	struct str normalized, id;
-};
-
-struct id_index {
-	struct table missing;
-	struct arena memory;
 };
 
 /* Normalizes an ID: removes leading zeros and spaces, lowers the case, and truncates numbers to a
@@ -53,33 +47,30 @@ static bool can_be_changed(struct str id)
 
 static void add_missing(void *self, struct str id)
 {
-	struct id_index *l = self;
-	struct missing *missing = arena_alloc(&l->memory, sizeof(*missing));
+	struct id_map *index = self;
+	struct missing *missing = id_map_get(index, normalize(id, index->arena));
 
-	*missing = (struct missing){ normalize(id, &l->memory), id };
-	table_add(&l->missing, hash64(missing->normalized), missing);
+	if (!missing->id.ptr)
+		missing->id = id;
 }
 
 static void check_kind(const struct catalog *catalog, const struct document *document,
                        const struct kind *kind, struct findings *f)
 {
-	struct id_index l;
+	SCOPED_ARENA(memory, 4096);
+	struct id_map index = ID_MAP(struct missing, &memory);
 	bool indexed = false;
 
-	table_init(&l.missing);
-	arena_init(&l.memory, 4096);
 	FOR_EACH_N (const struct definition, d, document->definitions, document->count) {
 		const struct missing *known;
-		struct str normalized;
 
 		if (d->kind != kind || d->withdrawn || d->unchanged || !can_be_changed(d->id) ||
 		    catalog_before(catalog, kind, d->id, d->from_ms))
 			continue;
 		if (!indexed)
-			catalog_each_unnamed(catalog, kind, add_missing, &l);
+			catalog_each_unnamed(catalog, kind, add_missing, &index);
 		indexed = true;
-		normalized = normalize(d->id, &l.memory);
-		known = table_find(&l.missing, hash64(normalized), table_same_text, &normalized);
+		known = id_map_find(&index, normalize(d->id, &memory));
 		if (known)
 			findings_error(
 				f, d->where,
@@ -88,8 +79,6 @@ static void check_kind(const struct catalog *catalog, const struct document *doc
 				"output of tallyctl reference --xlsx; --force publishes it",
 				kind->word, STR_ARG(d->id), STR_ARG(known->id));
 	}
-	table_release(&l.missing);
-	arena_release(&l.memory);
 }
 
 void id_check(const struct catalog *catalog, const struct document *document, struct findings *f)

@@ -9,33 +9,21 @@
 #define ONE_PERCENT 10000
 #define PLAUSIBLE_PERCENT 200
 
-struct check {
-	const struct catalog *catalog;
-	const struct definition *definition;
-	struct findings *findings;
-};
-
-static void count_record(void *count, struct str id, const void *record)
-{
-	(void)id, (void)record;
-	++*(unsigned *)count;
-}
-
-static void check_definition(const struct check *c)
+static void check_definition(const struct record_check *c)
 {
 	unsigned count = 0;
 
-	if (c->definition->id.len > KPI_MAX_ID_BYTES)
-		findings_error(c->findings, c->definition->where,
-		               "/kpi_id: use at most %d characters", KPI_MAX_ID_BYTES);
-	catalog_each(c->catalog, "kpi", count_record, &count);
+	if (c->id.len > KPI_MAX_ID_BYTES)
+		RECORD_ERROR(c, "/kpi_id: use at most %d characters", KPI_MAX_ID_BYTES);
+	FOR_EACH_KNOWN (kpi, c->catalog, "kpi")
+		count++;
 	if (count > KPI_MAX_COUNT)
-		findings_error(c->findings, c->definition->where,
-		               "there would be %u KPIs, and the limit is %d", count, KPI_MAX_COUNT);
+		RECORD_ERROR(c, "there would be %u KPIs, and the limit is %d", count,
+		             KPI_MAX_COUNT);
 }
 
 /* Checks that the measure's KPI exists, and that a value compared with it is plausible. */
-static void check_value(const struct check *c, struct str measure, int64_t value_micros)
+static void check_value(const struct record_check *c, struct str measure, int64_t value_micros)
 {
 	struct str kpi_id = kpi_of_measure(measure);
 	const struct kpi_defined *kpi;
@@ -44,25 +32,26 @@ static void check_value(const struct check *c, struct str measure, int64_t value
 		return;
 	kpi = catalog_known(c->catalog, "kpi", kpi_id);
 	if (!kpi)
-		findings_error(c->findings, c->definition->where,
-		               "%.*s: no KPI with the ID %.*s is published; publish it, or "
-		               "withdraw this use of it",
-		               STR_ARG(measure), STR_ARG(kpi_id));
+		RECORD_ERROR(c,
+		             "%.*s: no KPI with the ID %.*s is published; publish it, or "
+		             "withdraw this use of it",
+		             STR_ARG(measure), STR_ARG(kpi_id));
 	else if (kpi_is_percent(kpi) && value_micros / ONE_PERCENT >= PLAUSIBLE_PERCENT)
-		findings_warning(c->findings, c->definition->where,
-		                 "%.*s: a value is read as %" PRId64
-		                 "%%; check whether a percent sign is missing",
-		                 STR_ARG(measure), value_micros / ONE_PERCENT);
+		RECORD_WARNING(c,
+		               "%.*s: a value is read as %" PRId64
+		               "%%; check whether a percent sign is missing",
+		               STR_ARG(measure), value_micros / ONE_PERCENT);
 }
 
-static void check_no_ratio(const struct check *c, struct str measure, const struct str_list *of)
+static void check_no_ratio(const struct record_check *c, struct str measure,
+                           const struct str_list *of)
 {
 	for (uint32_t i = 0; i < of->count; i++)
 		if (kpi_of_measure(measure).ptr || kpi_of_measure(of->items[i]).ptr)
-			findings_error(c->findings, c->definition->where,
-			               "%.*s of %.*s: a KPI cannot be part of a ratio; report the "
-			               "ratio as a KPI of its own",
-			               STR_ARG(measure), STR_ARG(of->items[i]));
+			RECORD_ERROR(c,
+			             "%.*s of %.*s: a KPI cannot be part of a ratio; report the "
+			             "ratio as a KPI of its own",
+			             STR_ARG(measure), STR_ARG(of->items[i]));
 }
 
 static int64_t highest(const struct int_list *values, int64_t at_least)
@@ -82,7 +71,7 @@ static bool has_zero(const json_t *values)
 }
 
 /* A target of 0 is stored as no target, although it is a natural goal if lower is better. */
-static void check_zero_target(const struct check *c, const json_t *row)
+static void check_zero_target(const struct record_check *c, const json_t *row)
 {
 	struct str measure = str_from_c(json_string_value(json_object_get(row, "measure")));
 	struct str kpi_id = kpi_of_measure(measure);
@@ -91,13 +80,13 @@ static void check_zero_target(const struct check *c, const json_t *row)
 
 	if (kpi && kpi_lower_is_better(kpi) && !json_is_true(json_object_get(row, "withdrawn")) &&
 	    (has_zero(json_object_get(row, "months")) || has_zero(json_object_get(row, "weeks"))))
-		findings_warning(c->findings, c->definition->where,
-		                 "%.*s: a period with 0 has no target; to aim for zero, enter the "
-		                 "smallest value, 0.000001 (1 in JSON)",
-		                 STR_ARG(measure));
+		RECORD_WARNING(c,
+		               "%.*s: a period with 0 has no target; to aim for zero, enter the "
+		               "smallest value, 0.000001 (1 in JSON)",
+		               STR_ARG(measure));
 }
 
-static void check_target(const struct check *c, const struct target_defined *target)
+static void check_target(const struct record_check *c, const struct target_defined *target)
 {
 	const json_t *named = json_object_get(c->definition->named, "rows");
 
@@ -109,7 +98,7 @@ static void check_target(const struct check *c, const struct target_defined *tar
 			            highest(&row->weeks, highest(&row->months, 0)));
 }
 
-static void check_scorecard(const struct check *c, const struct scorecard_defined *card)
+static void check_scorecard(const struct record_check *c, const struct scorecard_defined *card)
 {
 	FOR_EACH (const struct scorecard_defined_row, row, card->rows) {
 		if (row->of.count == 1 && str_eq(row->of.items[0], STR("target"))) {
@@ -121,20 +110,19 @@ static void check_scorecard(const struct check *c, const struct scorecard_define
 	}
 }
 
-void kpi_check(const struct catalog *catalog, const struct definition *d, struct findings *findings)
+void kpi_check(const struct record_check *c)
 {
-	const struct record_type *type = d->kind->defined_type;
-	const struct check c = { catalog, d, findings };
-	const struct rule_defined *rule = d->record;
+	const struct record_type *type = c->definition->kind->defined_type;
+	const struct rule_defined *rule = c->record;
 
 	if (type == &kpi_defined_type) {
-		check_definition(&c);
+		check_definition(c);
 	} else if (type == &target_defined_type) {
-		check_target(&c, d->record);
+		check_target(c, c->record);
 	} else if (type == &scorecard_defined_type) {
-		check_scorecard(&c, d->record);
+		check_scorecard(c, c->record);
 	} else if (type == &rule_defined_type) {
-		check_value(&c, rule->measure, rule->limit);
-		check_no_ratio(&c, rule->measure, &rule->of);
+		check_value(c, rule->measure, rule->limit);
+		check_no_ratio(c, rule->measure, &rule->of);
 	}
 }

@@ -6,9 +6,9 @@
 #ifndef TALLY_ADMIN_KPI_CHECK_H
 #define TALLY_ADMIN_KPI_CHECK_H
 
-#include "services/lib/admin/publish/catalog.h"
+#include "services/lib/admin/publish/record_check.h"
 
 /* Accepts a definition of any kind, but not a withdrawal. */
-void kpi_check(const struct catalog *, const struct definition *, struct findings *);
+void kpi_check(const struct record_check *);
 
 #endif

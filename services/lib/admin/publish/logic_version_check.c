@@ -174,7 +174,6 @@ static void scan_definition(const struct definition *d, bool used[FEATURES],
 {
 	const struct record_type *type = definition_type(d);
 	const struct plan_defined *plan = d->record;
-	const struct contest_defined *contest = d->record;
 	const struct calendar_defined *calendar = d->record;
 	const struct product_defined *product = d->record;
 	const struct partner_defined *partner = d->record;
@@ -194,9 +193,6 @@ static void scan_definition(const struct definition *d, bool used[FEATURES],
 		used[LINES] |= str_eq(plan->lines, STR("each"));
 		for (uint32_t i = 0; i < plan->components.count; i++)
 			scan_component(&plan->components.items[i], used);
-	} else if (type == &contest_defined_type) {
-		used[ROLES] |= contest->role.ptr || contest->unit_id.ptr;
-		used[SIGNED_NET] |= str_eq(contest->measure, STR("signed_net"));
 	} else if (type == &target_defined_type) {
 		used[SEGMENTS] |= str_starts(target->target_id, STR("segment:")) ||
 		                  str_starts(target->target_id, STR("coupon:"));
@@ -264,6 +260,7 @@ static void scan_awards(const struct definition *d, bool used[FEATURES])
 	used[DIVIDED_POOLS] |= definition_type(d) == &pool_defined_type && pool->divide.ptr;
 	if (definition_type(d) != &contest_defined_type)
 		return;
+	used[ROLES] |= contest->role.ptr || contest->unit_id.ptr;
 	used[OUTSIDE_DRAW] |= contest->outside_draw;
 	used[STREAKS] |= contest->has_streak_alert;
 	used[STREAK_PLACES] |= contest->has_streak_places;

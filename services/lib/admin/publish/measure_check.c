@@ -5,6 +5,8 @@
 
 #include "common/domain/kpi.h"
 #include "common/domain/target.h"
+#include "services/lib/admin/publish/merge.h"
+#include "services/lib/admin/publish/record_check.h"
 #include "services/lib/admin/publish/target_merge.h"
 #include "services/lib/table/score_unit.h"
 #include "services/shared/aggregate_table.h"
@@ -42,8 +44,7 @@ static bool is_inherited(const struct definition *d, struct str measure)
 	const json_t *rows = json_object_get(d->named, "rows");
 
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		if (str_eq(measure, str_from_c(json_string_value(
-					    json_object_get(json_array_get(rows, i), "measure")))))
+		if (str_eq(measure, member_text(json_array_get(rows, i), "measure")))
 			return false;
 	return d->kind->defined_type == &target_defined_type;
 }
@@ -77,7 +78,7 @@ static void check_period(const struct definition *d, const struct company_define
 {
 	struct str period = record_str(d->kind->defined_type, d->record, "period");
 
-	if (period.ptr && company->periods.count && !str_list_has(&company->periods, period))
+	if (period.ptr && !company_keeps_period(company, period))
 		(d->is_strict ? findings_error : findings_warning)(
 			f, d->where,
 			"/period: the company keeps no aggregates by %.*s: choose another period, "

@@ -10,29 +10,34 @@
 
 /* ---- rows ---------------------------------------------------------------------------- */
 
-static bool has_same(const json_t *a, const json_t *b, const char *field)
+struct str member_text(const json_t *object, const char *name)
 {
-	const json_t *x = json_object_get(a, field), *y = json_object_get(b, field);
+	return str_from_c(json_string_value(json_object_get(object, name)));
+}
 
-	return x == y || (x && y && json_equal(x, y));
+bool same_member(const json_t *a, const json_t *b, const char *name)
+{
+	const json_t *x = json_object_get(a, name), *y = json_object_get(b, name);
+
+	return x == y || json_equal(x, y);
 }
 
 /* An empty `of` is null in a sheet but absent in a published record. */
 static bool has_same_of(const json_t *a, const json_t *b)
 {
-	return has_same(a, b, "of") || (!json_is_array(json_object_get(a, "of")) &&
-	                                !json_is_array(json_object_get(b, "of")));
+	return same_member(a, b, "of") || (!json_is_array(json_object_get(a, "of")) &&
+	                                   !json_is_array(json_object_get(b, "of")));
 }
 
 /* Returns whether two rows have the same key, such as a level and rating or a measure and year. */
 static bool is_same_row(const struct kind *kind, const json_t *a, const json_t *b)
 {
 	if (kind->defined_type == &product_defined_type)
-		return has_same(a, b, "channel_id");
+		return same_member(a, b, "channel_id");
 	if (kind->defined_type == &scorecard_defined_type)
-		return has_same(a, b, "measure") && has_same_of(a, b);
-	return has_same(a, b, "level") && has_same(a, b, "rating") && has_same(a, b, "measure") &&
-	       has_same(a, b, "year");
+		return same_member(a, b, "measure") && has_same_of(a, b);
+	return same_member(a, b, "level") && same_member(a, b, "rating") &&
+	       same_member(a, b, "measure") && same_member(a, b, "year");
 }
 
 static json_t *find_row(const struct kind *kind, const json_t *rows, const json_t *like)
@@ -80,7 +85,7 @@ static void fill_of(json_t *row, const json_t *before, struct str where, struct 
 		return;
 	json_array_foreach(before, i, was)
 	{
-		if (!has_same(row, was, "measure"))
+		if (!same_member(row, was, "measure"))
 			continue;
 		count++;
 		if (json_object_get(was, "of"))
@@ -153,7 +158,7 @@ static void drop_dependent(const struct kind *kind, const json_t *data,
                            const struct definition *base, json_t *before)
 {
 	bool is_other =
-		kind->defined_type == &plan_defined_type && !has_same(data, before, "version");
+		kind->defined_type == &plan_defined_type && !same_member(data, before, "version");
 	const char *from = json_string_value(json_object_get(data, "valid_from"));
 	int64_t from_ms = SINCE_EVER;
 
@@ -232,8 +237,7 @@ static bool is_no_end(const char *key, const json_t *value)
 /* The kind "unit" comes from a sheet without a kind column, and conflicts with nothing. */
 static bool is_any_unit(const char *key, const json_t *value)
 {
-	return strcmp(key, "kind") == 0 && json_is_string(value) &&
-	       strcmp(json_string_value(value), "unit") == 0;
+	return strcmp(key, "kind") == 0 && str_eq_c(str_from_c(json_string_value(value)), "unit");
 }
 
 bool merge_is_compatible(const struct kind *kind, const json_t *a, const json_t *b)

@@ -18,5 +18,9 @@ void merge_record_fields(const struct kind *, json_t *data, const struct definit
 bool merge_is_compatible(const struct kind *, const json_t *a, const json_t *b);
 /* Returns the fields of the definition's record. */
 json_t *definition_json_new(const struct definition *);
+/* Returns an absent string unless the object's member is a string. */
+struct str member_text(const json_t *object, const char *name);
+/* Returns true if the member is equal in both objects, or missing from both. */
+bool same_member(const json_t *a, const json_t *b, const char *name);
 
 #endif

@@ -12,40 +12,23 @@
 
 /* ---- contests and pools: lists in one cell ---------------------------------------------- */
 
-static void put_prizes(const struct record_table *t, const void *list, struct buf *out)
-{
-	const struct int_list *prizes = list;
-
-	for (uint32_t i = 0; i < prizes->count; i++)
-		buf_printf(out, "%s%.*s", i ? ", " : "",
-		           STR_ARG(amount_text(t->memory, prizes->items[i], t->currency)));
-}
-
-static void put_bands(const struct record_table *t, const void *list, struct buf *out)
-{
-	const struct pool_defined_band_list *bands = list;
-
-	for (uint32_t i = 0; i < bands->count; i++)
-		message_append(out, "%s%.*s from %.*s on", i ? ", " : "",
-		               STR_ARG(record_table_rate(t, bands->items[i].rate_ppm)),
-		               STR_ARG(record_table_rate(t, bands->items[i].from_ppm)));
-}
-
-static const struct {
-	struct str field;
-	void (*put)(const struct record_table *, const void *list, struct buf *);
-} lists[] = { { STR_INIT("prizes"), put_prizes }, { STR_INIT("bands"), put_bands } };
-
 void pay_table_put(const struct record_table *t, const struct definition *d, struct str *line)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(lists); i++) {
-		const struct field *field = record_field(d->kind->defined_type, lists[i].field);
-		struct buf text = { .arena = t->memory };
+	const struct contest_defined *contest = d->record;
+	const struct pool_defined *pool = d->record;
+	struct buf text = { .arena = t->memory };
 
-		if (!field)
-			continue;
-		lists[i].put(t, (const char *)d->record + field->offset, &text);
-		record_table_put(t, line, field->name, buf_str(&text));
+	if (d->kind->defined_type == &contest_defined_type) {
+		FOR_EACH (const int64_t, prize, contest->prizes)
+			buf_printf(&text, "%s%.*s", text.len ? ", " : "",
+			           STR_ARG(amount_text(t->memory, *prize, t->currency)));
+		record_table_put(t, line, STR("prizes"), buf_str(&text));
+	} else if (d->kind->defined_type == &pool_defined_type) {
+		FOR_EACH (const struct pool_defined_band, band, pool->bands)
+			message_append(&text, "%s%.*s from %.*s on", text.len ? ", " : "",
+			               STR_ARG(record_table_rate(t, band->rate_ppm)),
+			               STR_ARG(record_table_rate(t, band->from_ppm)));
+		record_table_put(t, line, STR("bands"), buf_str(&text));
 	}
 }
 
@@ -71,9 +54,10 @@ void pay_table_columns(struct record_table *t)
 
 	for (size_t i = 0; type == &plan_defined_type && i < ARRAY_LENGTH(names); i++)
 		record_table_column(t, str_from_c(names[i]));
-	for (size_t i = 0; i < ARRAY_LENGTH(lists); i++)
-		if (record_field(type, lists[i].field))
-			record_table_column(t, lists[i].field);
+	if (type == &contest_defined_type)
+		record_table_column(t, STR("prizes"));
+	if (type == &pool_defined_type)
+		record_table_column(t, STR("bands"));
 }
 
 /* ---- plans: one line per tier ----------------------------------------------- */

@@ -51,34 +51,19 @@ static bool counts_same(const struct plan_defined_component *a,
 	       component_is_paid_monthly(a) == component_is_paid_monthly(b);
 }
 
-struct role {
-	struct str name;
-	bool paid;
-};
-
-static void find_role(void *self, struct str plan_id, const void *record)
-{
-	const struct plan_defined *plan = record;
-	struct role *role = self;
-
-	(void)plan_id;
-	for (uint32_t i = 0; i < plan->components.count; i++)
-		role->paid |= str_eq(plan->components.items[i].role, role->name);
-}
-
 bool plan_pays_role(const struct catalog *catalog, struct str name)
 {
-	struct role role = { .name = name };
+	FOR_EACH_KNOWN (d, catalog, "plan") {
+		const struct plan_defined *plan = d->record;
 
-	catalog_each(catalog, "plan", find_role, &role);
-	return role.paid;
+		if (FIND_BY(plan->components, role, name))
+			return true;
+	}
+	return false;
 }
 
-static void compare_plan(void *self, struct str plan_id, const void *record)
+static void compare_plan(const struct component_check *c, const struct plan_defined *plan)
 {
-	const struct component_check *c = self;
-	const struct plan_defined *plan = record;
-
 	FOR_EACH (const struct plan_defined_component, other, plan->components)
 		if (str_eq(other->component_id, c->component->component_id) &&
 		    !counts_same(other, c->component))
@@ -89,7 +74,7 @@ static void compare_plan(void *self, struct str plan_id, const void *record)
 				"requires or prorate); give it a name of its own, and start it "
 				"with "
 				"the next window, because its total starts at zero",
-				STR_ARG(other->component_id), STR_ARG(plan_id));
+				STR_ARG(other->component_id), STR_ARG(plan->plan_id));
 }
 
 /* Returns true for a component that only releases since 0.5.0 accept, or that a factor reads. */
@@ -115,19 +100,7 @@ static void compare_version(void *self, const struct definition *version)
 	if (other && version->record != catalog_known(c->catalog, "plan", version->id) &&
 	    (has_fixed_meaning(version->record, other) ||
 	     has_fixed_meaning(c->definition->record, c->component)))
-		compare_plan(self, version->id, version->record);
-}
-
-static void compare_contest(void *self, struct str contest_id, const void *record)
-{
-	const struct component_check *c = self;
-
-	(void)record;
-	if (str_eq(contest_id, c->component->component_id))
-		COMPONENT_ERROR(c, "/component_id",
-		                "%.*s is a contest: use a different ID, or statements would "
-		                "combine the two",
-		                STR_ARG(contest_id));
+		compare_plan(c, version->record);
 }
 
 struct draw_mark {
@@ -175,9 +148,14 @@ static void check_name(struct component_check *c, const struct plan_defined *pla
 			COMPONENT_ERROR(c, "/component_id",
 			                "%.*s is already the name of /components/%u",
 			                STR_ARG(component_id), i);
-	catalog_each(c->catalog, "plan", compare_plan, c);
+	FOR_EACH_KNOWN (other, c->catalog, "plan")
+		compare_plan(c, other->record);
 	catalog_each_version(c->catalog, "plan", compare_version, c);
-	catalog_each(c->catalog, "contest", compare_contest, c);
+	if (catalog_known(c->catalog, "contest", component_id))
+		COMPONENT_ERROR(c, "/component_id",
+		                "%.*s is a contest: use a different ID, or statements would "
+		                "combine the two",
+		                STR_ARG(component_id));
 	plan_check_outside_draw(c->catalog, component_id, c->component->outside_draw,
 	                        c->definition->where, c->findings);
 }
@@ -279,28 +257,19 @@ static void check_bands(const struct component_check *c, uint32_t row)
 	}
 }
 
-struct category_search {
-	struct str id;
-	bool any, found;
-};
-
-static void find_category(void *self, struct str product_id, const void *record)
-{
-	const struct product_defined *product = record;
-	struct category_search *search = self;
-
-	(void)product_id;
-	search->any |= product->category_id.ptr != NULL;
-	search->found |= str_eq(product->category_id, search->id);
-}
-
 /* This is only a warning, because order lines can name categories of their own. */
 static void check_category(const struct component_check *c, struct str category_id)
 {
-	struct category_search search = { .id = category_id };
+	bool has_categories = false;
 
-	catalog_each(c->catalog, "product", find_category, &search);
-	if (search.any && !search.found)
+	FOR_EACH_KNOWN (d, c->catalog, "product") {
+		const struct product_defined *product = d->record;
+
+		if (str_eq(product->category_id, category_id))
+			return;
+		has_categories |= product->category_id.ptr != NULL;
+	}
+	if (has_categories)
 		findings_warning(c->findings, c->definition->where,
 		                 "no published product has the category %.*s; check its spelling",
 		                 STR_ARG(category_id));

@@ -199,40 +199,31 @@ static struct rc run_event(struct example_run *s, const struct plan_defined_exam
 
 /* ---- examples ---------------------------------------------------------------- */
 
-static void add_error(const struct definition *d, const struct example_run *s, uint32_t event,
-                      struct str message, struct findings *f)
-{
-	uint32_t index = (uint32_t)(s->example - s->plan->examples.items);
-
-	findings_error(f, d->where, "/examples/%u/events/%u: %.*s (%.*s)", index, event,
-	               STR_ARG(message), STR_ARG(s->example->name));
-}
-
 static void run_example(struct example_run *s, const struct definition *d, struct findings *f)
 {
 	const struct plan_defined_example_event_list *events = &s->example->events;
+	uint32_t index = (uint32_t)(s->example - s->plan->examples.items);
 
 	for (uint32_t i = 0; i < events->count; i++) {
 		int64_t pays = 0;
-		struct rc rc = run_event(s, &events->items[i], &pays);
+		bool ran = rc_ok(run_event(s, &events->items[i], &pays));
+		struct str problem;
 
-		if (!rc_ok(rc)) {
-			add_error(d, s, i, str_from_c(rc_text()), f);
-			return;
-		}
-		if (s->refused.ptr) {
-			add_error(
-				d, s, i,
-				message_printf(&s->memory, "refused as %.*s", STR_ARG(s->refused)),
-				f);
-			return;
-		}
-		if (pays == events->items[i].pays_minor)
+		if (!ran)
+			problem = str_from_c(rc_text());
+		else if (s->refused.ptr)
+			problem =
+				message_printf(&s->memory, "refused as %.*s", STR_ARG(s->refused));
+		else if (pays != events->items[i].pays_minor)
+			problem = message_printf(&s->memory,
+			                         "the plan pays %" PRId64 ", not %" PRId64, pays,
+			                         events->items[i].pays_minor);
+		else
 			continue;
-		add_error(d, s, i,
-		          message_printf(&s->memory, "the plan pays %" PRId64 ", not %" PRId64,
-		                         pays, events->items[i].pays_minor),
-		          f);
+		findings_error(f, d->where, "/examples/%u/events/%u: %.*s (%.*s)", index, i,
+		               STR_ARG(problem), STR_ARG(s->example->name));
+		if (!ran || s->refused.ptr)
+			return;
 	}
 }
 

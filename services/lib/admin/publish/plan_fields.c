@@ -92,7 +92,7 @@ int plan_default_format(void *self)
 
 static bool repeats_older_version(const struct catalog *catalog, const json_t *plan)
 {
-	struct str plan_id = str_from_c(json_string_value(json_object_get(plan, "plan_id")));
+	struct str plan_id = member_text(plan, "plan_id");
 	int64_t version = json_integer_value(json_object_get(plan, "version"));
 	const struct definition *published =
 		catalog && plan_id.ptr ? catalog_version(catalog, plan_id, version) : NULL;

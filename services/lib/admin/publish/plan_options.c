@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/publish/plan_options.h"
 
+#include "services/lib/admin/publish/merge.h"
 #include "services/lib/admin/session.h"
 #include "services/lib/table/condition_cell.h"
 #include "services/lib/table/plan_format.h"
@@ -61,8 +62,7 @@ bool plan_options_read(const struct document *document, const struct plan_readin
 {
 	const json_t *rows = json_object_get(plan, PLAN_SHEET_ROWS);
 	struct reader r = { .currency = document->tables.currency,
-		            .plan_id =
-		                    str_from_c(json_string_value(json_object_get(plan, "plan_id"))),
+		            .plan_id = member_text(plan, "plan_id"),
 		            .ignored = reading->repeats_older,
 		            .has_components = rows != NULL,
 		            .findings = findings };

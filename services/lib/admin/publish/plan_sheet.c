@@ -2,9 +2,11 @@
 #include "services/lib/admin/publish/plan_sheet.h"
 
 #include "common/domain/plan_condition.h"
+#include "services/lib/admin/publish/merge.h"
 #include "services/lib/table/plan_columns.h"
 
-#define ROW_ERROR(b, ...) findings_error((b)->findings, text_of((b)->cells, "where"), __VA_ARGS__)
+#define ROW_ERROR(b, ...) \
+	findings_error((b)->findings, member_text((b)->cells, "where"), __VA_ARGS__)
 
 static const char *const settings[] = { "on",
 	                                "basis",
@@ -41,18 +43,6 @@ struct builder {
 	struct findings *findings;
 };
 
-static struct str text_of(const json_t *object, const char *key)
-{
-	return str_from_c(json_string_value(json_object_get(object, key)));
-}
-
-static bool has_same(const json_t *a, const json_t *b, const char *key)
-{
-	const json_t *x = json_object_get(a, key), *y = json_object_get(b, key);
-
-	return x == y || json_equal(x, y);
-}
-
 static json_t *copy_fields(json_t *to, const json_t *from, const char *const *keys)
 {
 	for (; *keys; keys++)
@@ -77,7 +67,7 @@ static json_t *last_of(const json_t *list)
 
 static bool is_explicit_base(const json_t *cells)
 {
-	return str_eq(text_of(cells, "on"), STR("base"));
+	return str_eq(member_text(cells, "on"), STR("base"));
 }
 
 static void add_base_rate(struct builder *b)
@@ -117,8 +107,8 @@ static void cover_level(struct builder *b, const json_t *cells)
 	if (!json_object_get(cells, "level"))
 		return;
 	for (size_t i = 0; (row = json_array_get(b->base_rows, i)) != NULL; i++)
-		if (has_same(row, cells, "level") &&
-		    (!json_object_get(row, "rating") || has_same(row, cells, "rating")))
+		if (same_member(row, cells, "level") &&
+		    (!json_object_get(row, "rating") || same_member(row, cells, "rating")))
 			return;
 	row = append(b->base_rows, copy_fields(json_object(), cells, base_fields));
 	json_object_set_new(row, "rate_ppm", json_integer(0));
@@ -131,7 +121,7 @@ static json_t *find_component(const struct builder *b, struct str name)
 	json_t *component;
 
 	for (size_t i = 0; (component = json_array_get(b->components, i)) != NULL; i++)
-		if (str_eq(text_of(component, "component_id"), name))
+		if (str_eq(member_text(component, "component_id"), name))
 			break;
 	return component;
 }
@@ -139,7 +129,7 @@ static json_t *find_component(const struct builder *b, struct str name)
 /* An empty component cell continues the component of the row above. */
 static void select_component(struct builder *b)
 {
-	struct str name = text_of(b->cells, "component_id");
+	struct str name = member_text(b->cells, "component_id");
 
 	if (is_explicit_base(b->cells) || str_eq(name, STR("base"))) {
 		b->component = NULL;
@@ -157,10 +147,10 @@ static void select_component(struct builder *b)
 
 static bool counts_items(const json_t *component)
 {
-	struct str on = text_of(component, "on");
+	struct str on = member_text(component, "on");
 
 	return str_eq(on, STR("units")) || str_eq(on, STR("activity")) ||
-	       str_eq(on, STR("score")) || str_eq(text_of(component, "basis"), STR("orders"));
+	       str_eq(on, STR("score")) || str_eq(member_text(component, "basis"), STR("orders"));
 }
 
 static void check_cells(const struct builder *b)
@@ -168,11 +158,11 @@ static void check_cells(const struct builder *b)
 	bool has_target_pay = json_object_get(b->component, "target_pay") != NULL;
 
 	for (const char *const *key = settings; *key; key++)
-		if (json_object_get(b->cells, *key) && !has_same(b->cells, b->component, *key))
+		if (json_object_get(b->cells, *key) && !same_member(b->cells, b->component, *key))
 			ROW_ERROR(b,
 			          "%s: differs from the first row of component %s; repeat that "
 			          "value or leave the cell empty",
-			          *key, text_of(b->component, "component_id").ptr);
+			          *key, member_text(b->component, "component_id").ptr);
 	if (counts_items(b->component) && !has_target_pay && json_object_get(b->cells, "rate_ppm"))
 		ROW_ERROR(b, "rate: this component counts items; use the amount column");
 	if (has_target_pay && json_object_get(b->cells, "amount"))
@@ -195,7 +185,7 @@ static json_t *tiers_of_row(struct builder *b)
 	bool continues = json_object_get(row, "bands") != NULL;
 
 	for (const char *const *key = conditions; continues && *key; key++)
-		continues = has_same(row, b->cells, *key);
+		continues = same_member(row, b->cells, *key);
 	if (!continues) {
 		row = add_row(b);
 		json_object_set_new(row, "bands", json_array());
@@ -213,7 +203,7 @@ static void append_tier(const struct builder *b, json_t *tiers, json_t *tier, co
 	int64_t start;
 
 	plan_cell_restore(json_object_get(b->cells, "from"), b->findings, &from);
-	if (str_eq(text_of(counter, "on"), STR("score"))) {
+	if (str_eq(member_text(counter, "on"), STR("score"))) {
 		value = table_value_kpi(&from.reading, &from.cell);
 	} else if (plan_cell_is_percentage(&from.cell)) {
 		key = "from_ppm";
@@ -284,7 +274,7 @@ static void check_factor_cells(const struct builder *b)
 	for (const char *const *key = conditions; *key; key++)
 		for (size_t i = 0; json_object_get(b->cells, *key) && i < json_array_size(rows);
 		     i++)
-			if (!has_same(json_array_get(rows, i), b->cells, *key))
+			if (!same_member(json_array_get(rows, i), b->cells, *key))
 				ROW_ERROR(b, "factor: it applies to the whole component; leave "
 				             "the level and other conditions empty");
 }

@@ -6,8 +6,8 @@
 #ifndef TALLY_ADMIN_POLICY_CHECK_H
 #define TALLY_ADMIN_POLICY_CHECK_H
 
-#include "services/lib/admin/publish/catalog.h"
+#include "services/lib/admin/publish/record_check.h"
 
-void policy_check(const struct catalog *, const struct definition *, struct findings *);
+void policy_check(const struct record_check *);
 
 #endif

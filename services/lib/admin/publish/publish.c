@@ -99,20 +99,18 @@ static struct rc publish(struct session *session, const struct publish_request *
 struct rc publish_reference(struct session *session, const struct publish_request *request,
                             struct publication *out)
 {
-	struct reference_set set;
+	SCOPED_REFERENCE_SET(set);
 	struct rc rc;
 
 	*out = (struct publication){ .pin = -1 };
-	reference_set_init(&set);
 	set.contents = request->contents;
-	set.force = request->force;
+	set.document.force = request->force;
 	set.document.tables.encoding = request->encoding;
 	set.document.plan_format = request->format;
 	set.document.tables.dates = request->dates;
 	rc = publish(session, request, &set, out);
 	out->findings = set.findings;
 	findings_init(&set.findings);
-	reference_set_release(&set);
 	return rc;
 }
 

@@ -23,25 +23,25 @@
 /* ---- calendars, deadlines, rotas ------------------------------------------------- */
 
 /* Checks a span of working time. `after` is the end of the day's previous span. */
-static void check_span(const struct definition *d, const char *path, int64_t from, int64_t to,
-                       int64_t after, struct findings *f)
+static void check_span(const struct record_check *c, const char *path, int64_t from, int64_t to,
+                       int64_t after)
 {
 	if (from >= to)
-		findings_error(f, d->where,
-		               "%s/from: %" PRId64 " is not before /to, %" PRId64
-		               ": the interval is empty",
-		               path, from, to);
+		RECORD_ERROR(c,
+		             "%s/from: %" PRId64 " is not before /to, %" PRId64
+		             ": the interval is empty",
+		             path, from, to);
 	else if (from < after)
-		findings_error(f, d->where,
-		               "%s/from: %" PRId64
-		               " is before the end of the previous interval, %" PRId64
-		               ": list each day's intervals in chronological order",
-		               path, from, after);
+		RECORD_ERROR(c,
+		             "%s/from: %" PRId64
+		             " is before the end of the previous interval, %" PRId64
+		             ": list each day's intervals in chronological order",
+		             path, from, after);
 }
 
-static void check_hours(const struct definition *d, struct findings *f)
+static void check_hours(const struct record_check *c)
 {
-	const struct calendar_defined *calendar = d->record;
+	const struct calendar_defined *calendar = c->record;
 	int64_t after[8] = { 0 }; /* Indexed by weekday, with 0 for any weekday. */
 	char path[64];
 
@@ -50,7 +50,7 @@ static void check_hours(const struct definition *d, struct findings *f)
 		int64_t *end = &after[row->has_weekday ? row->weekday : 0];
 
 		snprintf(path, sizeof(path), "/hours/%u", i);
-		check_span(d, path, row->from, row->to, *end, f);
+		check_span(c, path, row->from, row->to, *end);
 		*end = row->to;
 	}
 	for (uint32_t i = 0; i < calendar->exceptions.count; i++) {
@@ -58,77 +58,63 @@ static void check_hours(const struct definition *d, struct findings *f)
 
 		for (uint32_t h = 0; h < day->hours.count; h++) {
 			snprintf(path, sizeof(path), "/exceptions/%u/hours/%u", i, h);
-			check_span(d, path, day->hours.items[h].from, day->hours.items[h].to,
-			           h ? day->hours.items[h - 1].to : 0, f);
+			check_span(c, path, day->hours.items[h].from, day->hours.items[h].to,
+			           h ? day->hours.items[h - 1].to : 0);
 		}
 	}
 }
 
-static void check_calendar(const struct catalog *catalog, const struct definition *d,
-                           struct findings *f)
+static void check_calendar(const struct record_check *c)
 {
-	const struct calendar_defined *calendar = d->record;
+	const struct calendar_defined *calendar = c->record;
 
-	(void)catalog;
 	if (calendar->from >= calendar->to)
-		findings_error(f, d->where,
-		               "/from: %" PRId64 " is not before /to, %" PRId64
-		               ": the day would have no working time",
-		               calendar->from, calendar->to);
-	check_hours(d, f);
+		RECORD_ERROR(c,
+		             "/from: %" PRId64 " is not before /to, %" PRId64
+		             ": the day would have no working time",
+		             calendar->from, calendar->to);
+	check_hours(c);
 }
 
-static void check_deadline(const struct catalog *catalog, const struct definition *d,
-                           struct findings *f)
+static void check_deadline(const struct record_check *c)
 {
-	const struct deadline_defined *deadline = d->record;
+	const struct deadline_defined *deadline = c->record;
 
-	(void)catalog;
 	if (deadline->has_minutes == deadline->has_days)
-		findings_error(f, d->where,
-		               "%s: give either minutes (of working time) or days (of 24 hours)",
-		               deadline->has_minutes ? "/days" : "/minutes");
+		RECORD_ERROR(c, "%s: give either minutes (of working time) or days (of 24 hours)",
+		             deadline->has_minutes ? "/days" : "/minutes");
 }
 
-static void check_routing(const struct catalog *catalog, const struct definition *d,
-                          struct findings *f)
+static void check_routing(const struct record_check *c)
 {
-	const struct routing_defined *routing = d->record;
+	const struct routing_defined *routing = c->record;
 
 	for (uint32_t i = 0; i < routing->rows.count; i++) {
 		struct str rota_id = routing->rows.items[i].rota_id;
 
-		if (!catalog_known(catalog, "rota", rota_id))
-			findings_error(f, d->where, "/rows/%u/rota_id: there is no rota %.*s", i,
-			               STR_ARG(rota_id));
+		if (!catalog_known(c->catalog, "rota", rota_id))
+			RECORD_ERROR(c, "/rows/%u/rota_id: there is no rota %.*s", i,
+			             STR_ARG(rota_id));
 	}
 }
 
-static bool is_duplicate(const struct str_list *list, uint32_t at)
-{
-	for (uint32_t i = 0; i < at; i++)
-		if (str_eq(list->items[i], list->items[at]))
-			return true;
-	return false;
-}
-
 /* These are only warnings, because assignment skips absent members. */
-static void check_rota(const struct catalog *catalog, const struct definition *d,
-                       struct findings *f)
+static void check_rota(const struct record_check *c)
 {
-	const struct rota_defined *rota = d->record;
+	const struct rota_defined *rota = c->record;
 
 	for (uint32_t i = 0; i < rota->members.count; i++) {
+		struct str_list earlier = { .items = rota->members.items, .count = i };
 		struct str payee_id = rota->members.items[i];
 
-		if (is_duplicate(&rota->members, i))
-			findings_warning(f, d->where,
-			                 "/members/%u: %.*s is listed twice, which does not give "
-			                 "the member more leads",
-			                 i, STR_ARG(payee_id));
-		else if (!catalog_known(catalog, "person", payee_id))
-			findings_warning(
-				f, d->where,
+		if (str_list_has(&earlier, payee_id))
+			RECORD_WARNING(c,
+			               "/members/%u: %.*s is listed twice, which does not give "
+			               "the member more leads",
+			               i, STR_ARG(payee_id));
+		else if (!catalog_known(c->catalog, "person", payee_id))
+			RECORD_WARNING(
+				c,
 				"/members/%u: there is no person %.*s; this member will be skipped",
 				i, STR_ARG(payee_id));
 	}
@@ -139,60 +125,52 @@ static void check_rota(const struct catalog *catalog, const struct definition *d
 /* The payee ID "partner:<partner_id>" must fit the ID limit too. */
 #define PARTNER_ID_BYTES (LIMIT_ID_BYTES - 8)
 
-static void check_person(const struct catalog *catalog, const struct definition *d,
-                         struct findings *f)
+static void check_person(const struct record_check *c)
 {
-	(void)catalog;
-	if (payee_partner(d->id).ptr)
-		findings_error(f, d->where,
-		               "/payee_id: ids that begin with partner: belong to partners");
+	if (payee_partner(c->id).ptr)
+		RECORD_ERROR(c, "/payee_id: ids that begin with partner: belong to partners");
 }
 
-static void check_partner(const struct catalog *catalog, const struct definition *d,
-                          struct findings *f)
+static void check_partner(const struct record_check *c)
 {
-	const struct partner_defined *partner = d->record;
+	const struct partner_defined *partner = c->record;
 
-	(void)catalog;
-	if (partner->has_level && d->id.len > PARTNER_ID_BYTES)
-		findings_error(
-			f, d->where,
+	if (partner->has_level && c->id.len > PARTNER_ID_BYTES)
+		RECORD_ERROR(
+			c,
 			"/partner_id: has more than %d bytes; with a level it must be shorter, "
 			"because the partner is paid as partner:%.*s",
-			PARTNER_ID_BYTES, STR_ARG(d->id));
+			PARTNER_ID_BYTES, STR_ARG(c->id));
 }
 
-static void check_draw(const struct catalog *catalog, const struct definition *d,
-                       struct findings *f)
+static void check_draw(const struct record_check *c)
 {
-	struct str partner_id = payee_partner(d->id);
+	struct str partner_id = payee_partner(c->id);
 	const struct partner_defined *partner =
-		partner_id.ptr ? catalog_known(catalog, "partner", partner_id) : NULL;
+		partner_id.ptr ? catalog_known(c->catalog, "partner", partner_id) : NULL;
 
 	if (partner_id.ptr && (!partner || !partner->has_level))
-		findings_error(f, d->where, "/payee_id: there is no partner %.*s with a level",
-		               STR_ARG(partner_id));
-	else if (!partner_id.ptr && !catalog_known(catalog, "person", d->id))
-		findings_error(f, d->where, "/payee_id: unknown person %.*s", STR_ARG(d->id));
+		RECORD_ERROR(c, "/payee_id: there is no partner %.*s with a level",
+		             STR_ARG(partner_id));
+	else if (!partner_id.ptr && !catalog_known(c->catalog, "person", c->id))
+		RECORD_ERROR(c, "/payee_id: unknown person %.*s", STR_ARG(c->id));
 }
 
 /* ---- products --------------------------------------------------------------------- */
 
 /* The first matching floor applies, so no floor may hide a later floor. */
-static void check_product(const struct catalog *catalog, const struct definition *d,
-                          struct findings *f)
+static void check_product(const struct record_check *c)
 {
-	const struct product_defined *product = d->record;
+	const struct product_defined *product = c->record;
 
-	(void)catalog;
 	for (uint32_t i = 0; i < product->floors.count; i++)
 		for (uint32_t j = 0; j < i; j++) {
 			struct str above = product->floors.items[j].channel_id;
 
 			if (above.ptr && !str_eq(above, product->floors.items[i].channel_id))
 				continue;
-			findings_error(
-				f, d->where,
+			RECORD_ERROR(
+				c,
 				"/floors/%u: would never apply, because /floors/%u covers %.*s: "
 				"list one floor per channel, and put the default floor last",
 				i, j, STR_ARG(above.ptr ? above : STR("all channels")));
@@ -202,289 +180,272 @@ static void check_product(const struct catalog *catalog, const struct definition
 
 /* ---- the company and exchange rates ----------------------------------------------- */
 
-static void check_company(const struct catalog *catalog, const struct definition *d,
-                          struct findings *f)
+bool company_keeps_period(const struct company_defined *company, struct str period)
 {
-	const struct company_defined *company = d->record;
+	return !company->periods.count || str_list_has(&company->periods, period);
+}
+
+static void check_company(const struct record_check *c)
+{
+	const struct company_defined *company = c->record;
 	int32_t first_day;
 
-	(void)catalog;
 	if (company->payable_from.ptr && !month_parse(company->payable_from, &first_day))
-		findings_error(f, d->where, "/payable_from: %.*s is not a month such as 2026-03",
-		               STR_ARG(company->payable_from));
+		RECORD_ERROR(c, "/payable_from: %.*s is not a month such as 2026-03",
+		             STR_ARG(company->payable_from));
 }
 
 /* Such a rate suggests that the whole file is quoted in another base currency. */
-static void check_exchange_rate(const struct catalog *catalog, const struct definition *d,
-                                struct findings *f)
+static void check_exchange_rate(const struct record_check *c)
 {
-	const struct exchange_rate_defined *exchange = d->record;
-	struct str currency = catalog_company(catalog)->currency;
+	const struct exchange_rate_defined *exchange = c->record;
+	struct str currency = catalog_company(c->catalog)->currency;
 
-	if (str_eq(currency, d->id) && !str_eq(exchange->rate, STR("1")))
-		findings_error(f, d->where,
-		               "/rate: %.*s is the company's currency, so its rate is 1; give all "
-		               "rates in %.*s per unit of the foreign currency",
-		               STR_ARG(currency), STR_ARG(currency));
+	if (str_eq(currency, c->id) && !str_eq(exchange->rate, STR("1")))
+		RECORD_ERROR(c,
+		             "/rate: %.*s is the company's currency, so its rate is 1; give all "
+		             "rates in %.*s per unit of the foreign currency",
+		             STR_ARG(currency), STR_ARG(currency));
 }
 
 /* ---- targets ---------------------------------------------------------------------- */
 
-static void check_measure(const struct definition *d, const char *path, struct str name,
-                          struct findings *f)
+static void check_measure(const struct record_check *c, const char *path, struct str name)
 {
 	if (name.ptr && !aggregate_is_measure(name) && !kpi_of_measure(name).ptr)
-		findings_error(
-			f, d->where,
+		RECORD_ERROR(
+			c,
 			"%s: unknown measure %.*s: use net (collected - refunded), kpi_<kpi_id> or "
 			"a field of the sales: or leads: hashes (see docs/reference/redis-keys.md)",
 			path, STR_ARG(name));
 }
 
-static void check_budget(const struct definition *d, struct str kind, struct findings *f)
+static void check_budget(const struct record_check *c, struct str kind)
 {
-	const struct target_defined *target = d->record;
+	const struct target_defined *target = c->record;
 
 	for (uint32_t i = 0; i < target->rows.count; i++)
 		if (str_eq(target->rows.items[i].measure, STR("spend")) &&
 		    !aggregate_is_counted(STR("spend"), kind)) {
-			findings_error(f, d->where,
-			               "/rows/%u/measure: costs cannot be booked to a %.*s, so "
-			               "this budget would never be checked; set it for a scope "
-			               "such as the company or a campaign",
-			               i, STR_ARG(kind));
+			RECORD_ERROR(c,
+			             "/rows/%u/measure: costs cannot be booked to a %.*s, so "
+			             "this budget would never be checked; set it for a scope "
+			             "such as the company or a campaign",
+			             i, STR_ARG(kind));
 			return;
 		}
 }
 
 /* Other scopes, such as channels, can have sales without being published. */
-static void check_scope(const struct catalog *catalog, const struct definition *d, struct str kind,
-                        struct str id, struct findings *f)
+static void check_scope(const struct record_check *c, struct str kind, struct str id)
 {
-	const struct unit_defined *unit = catalog_known(catalog, "unit", id);
+	const struct unit_defined *unit = catalog_known(c->catalog, "unit", id);
 	bool known = true;
 
 	if (str_eq(kind, STR("payee")))
-		known = catalog_known(catalog, "person", id) != NULL;
+		known = catalog_known(c->catalog, "person", id) != NULL;
 	else if (str_eq(kind, STR("partner")))
-		known = catalog_known(catalog, "partner", id) != NULL;
+		known = catalog_known(c->catalog, "partner", id) != NULL;
 	else if (field_takes_text(record_field(&unit_defined_type, STR("kind")), kind))
 		known = unit && str_eq(unit->kind, kind);
 	if (!known)
-		findings_warning(f, d->where, "/target_id: no %.*s %.*s is published; check the ID",
-		                 STR_ARG(kind), STR_ARG(id));
-	check_budget(d, kind, f);
+		RECORD_WARNING(c, "/target_id: no %.*s %.*s is published; check the ID",
+		               STR_ARG(kind), STR_ARG(id));
+	check_budget(c, kind);
 }
 
-static void check_weeks(const struct catalog *catalog, const struct definition *d,
-                        const struct target_defined_row *row, struct findings *f)
+static void check_weeks(const struct record_check *c, const struct target_defined_row *row)
 {
 	/* Week 1 is the week that contains 4 January. */
 	int32_t in_week_53 =
 		days_from_civil((struct civil_date){ (int32_t)row->year, 1, 4 }) + 52 * 7;
-	const struct company_defined *company = catalog_company(catalog);
+	const struct company_defined *company = catalog_company(c->catalog);
 
 	if (row->weeks.count == TARGET_WEEKS && row->weeks.items[TARGET_WEEKS - 1] &&
 	    target_week_year(in_week_53) != row->year)
-		findings_error(f, d->where,
-		               "%" PRId64 " has no week 53: use week 1 of the next year",
-		               row->year);
-	if (company->periods.count && !str_list_has(&company->periods, STR("week")) &&
-	    !kpi_of_measure(row->measure).ptr)
-		findings_warning(
-			f, d->where,
-			"weekly targets have no effect: add week to the company's periods");
+		RECORD_ERROR(c, "%" PRId64 " has no week 53: use week 1 of the next year",
+		             row->year);
+	if (!company_keeps_period(company, STR("week")) && !kpi_of_measure(row->measure).ptr)
+		RECORD_WARNING(c,
+		               "weekly targets have no effect: add week to the company's periods");
 }
 
-static void check_target(const struct catalog *catalog, const struct definition *d,
-                         struct findings *f)
+static void check_target(const struct record_check *c)
 {
-	const struct target_defined *target = d->record;
+	const struct target_defined *target = c->record;
 	struct str kind, id;
 	char path[40];
 
-	if (!scope_parse(d->id, &kind, &id))
-		findings_error(f, d->where,
-		               "/target_id: write company:all, or region, city, team, payee, "
-		               "channel, partner, project, product, category, campaign, segment or "
-		               "coupon with an id, such as team:team-1");
+	if (!scope_parse(c->id, &kind, &id))
+		RECORD_ERROR(c,
+		             "/target_id: write company:all, or region, city, team, payee, "
+		             "channel, partner, project, product, category, campaign, segment or "
+		             "coupon with an id, such as team:team-1");
 	else
-		check_scope(catalog, d, kind, id, f);
+		check_scope(c, kind, id);
 	for (uint32_t i = 0; i < target->rows.count; i++) {
 		const struct target_defined_row *row = &target->rows.items[i];
 
 		snprintf(path, sizeof(path), "/rows/%u/measure", i);
 		if (aggregate_is_plan_target(row->measure))
-			plan_target_check(d, i, f);
+			plan_target_check(c->definition, i, c->findings);
 		else
-			check_measure(d, path, row->measure, f);
+			check_measure(c, path, row->measure);
 		if (str_eq(row->measure, STR("ad_spend")))
-			findings_error(f, d->where,
-			               "%s: ad_spend cannot have a target: use spend for a budget",
-			               path);
+			RECORD_ERROR(c, "%s: ad_spend cannot have a target: use spend for a budget",
+			             path);
 		if (row->weeks.count)
-			check_weeks(catalog, d, row, f);
+			check_weeks(c, row);
 		for (uint32_t j = 0; j < i; j++)
 			if (str_eq(target->rows.items[j].measure, row->measure) &&
 			    target->rows.items[j].year == row->year)
-				findings_error(f, d->where,
-				               "/rows/%u: %.*s of %" PRId64
-				               " stands in /rows/%u already",
-				               i, STR_ARG(row->measure), row->year, j);
+				RECORD_ERROR(c,
+				             "/rows/%u: %.*s of %" PRId64
+				             " stands in /rows/%u already",
+				             i, STR_ARG(row->measure), row->year, j);
 	}
 }
 
 /* ---- rules ------------------------------------------------------------------------- */
 
 /* Checks a rule without a test, which only configures an existing alert. */
-static void check_change(const struct definition *d, struct findings *f)
+static void check_change(const struct record_check *c)
 {
-	const struct rule_defined *rule = d->record;
+	const struct rule_defined *rule = c->record;
 
 	if (rule->kind.ptr || rule->period.ptr || rule->measure.ptr || rule->of.items ||
 	    rule->scope_id.ptr || rule->has_limit || rule->has_critical || rule->has_clear ||
 	    rule->has_sample)
-		findings_error(f, d->where,
-		               "/test: required with scope, period, measure, of, limit, critical, "
-		               "clear or sample: use above or below");
+		RECORD_ERROR(c, "/test: required with scope, period, measure, of, limit, critical, "
+		                "clear or sample: use above or below");
 	else if (!rule->has_for_minutes && !rule->has_keep_minutes && !rule->has_repeat_minutes &&
 	         !rule->has_off)
-		findings_error(f, d->where,
-		               "the rule changes nothing: give for_minutes, keep_minutes, "
-		               "repeat_minutes, off, or a test");
+		RECORD_ERROR(c, "the rule changes nothing: give for_minutes, keep_minutes, "
+		                "repeat_minutes, off, or a test");
 }
 
 /* Checks that an optional threshold is on the required side of `limit`, or equal to it. */
-static void check_side(const struct definition *d, const char *name, bool has, int64_t value,
-                       bool above, struct findings *f)
+static void check_side(const struct record_check *c, const char *name, bool has, int64_t value,
+                       bool above)
 {
-	const struct rule_defined *rule = d->record;
+	const struct rule_defined *rule = c->record;
 
 	if (has && rule->has_limit && (above ? value < rule->limit : value > rule->limit))
-		findings_error(f, d->where,
-		               "/%s: %" PRId64 " is %s /limit, %" PRId64 "; with test %.*s it "
-		               "must not be",
-		               name, value, above ? "below" : "above", rule->limit,
-		               STR_ARG(rule->test));
+		RECORD_ERROR(c,
+		             "/%s: %" PRId64 " is %s /limit, %" PRId64 "; with test %.*s it "
+		             "must not be",
+		             name, value, above ? "below" : "above", rule->limit,
+		             STR_ARG(rule->test));
 }
 
-static void check_test(const struct definition *d, struct findings *f)
+static void check_test(const struct record_check *c)
 {
-	const struct rule_defined *rule = d->record;
+	const struct rule_defined *rule = c->record;
 	bool above = str_eq(rule->test, STR("above"));
 	char path[40];
 
 	if (!rule->kind.ptr || !rule->period.ptr || !rule->measure.ptr || !rule->has_limit)
-		findings_error(f, d->where,
-		               "%s: absent; a test needs scope, period, measure and "
-		               "limit",
-		               !rule->kind.ptr      ? "/scope"
-		               : !rule->period.ptr  ? "/period"
-		               : !rule->measure.ptr ? "/measure"
-		                                    : "/limit");
+		RECORD_ERROR(c,
+		             "%s: absent; a test needs scope, period, measure and "
+		             "limit",
+		             !rule->kind.ptr      ? "/scope"
+		             : !rule->period.ptr  ? "/period"
+		             : !rule->measure.ptr ? "/measure"
+		                                  : "/limit");
 	if (rule->has_sample && !rule->of.items)
-		findings_error(f, d->where,
-		               "/sample: it is compared with the sum of /of, which is "
-		               "absent");
-	check_measure(d, "/measure", rule->measure, f);
+		RECORD_ERROR(c, "/sample: it is compared with the sum of /of, which is "
+		                "absent");
+	check_measure(c, "/measure", rule->measure);
 	for (uint32_t i = 0; rule->of.items && i < rule->of.count; i++) {
 		snprintf(path, sizeof(path), "/of/%u", i);
 		if (!str_eq(rule->of.items[i], STR("company")))
-			check_measure(d, path, rule->of.items[i], f);
+			check_measure(c, path, rule->of.items[i]);
 		else if (!rule->scope_id.ptr || rule->of.count > 1 ||
 		         str_eq(rule->kind, STR("company")))
-			findings_error(
-				f, d->where,
-				"/of: for a share of the company's total, give only company, "
-				"and name another scope in scope and scope_id");
+			RECORD_ERROR(c,
+			             "/of: for a share of the company's total, give only company, "
+			             "and name another scope in scope and scope_id");
 	}
-	check_side(d, "critical", rule->has_critical, rule->critical, above, f);
-	check_side(d, "clear", rule->has_clear, rule->clear, !above, f);
+	check_side(c, "critical", rule->has_critical, rule->critical, above);
+	check_side(c, "clear", rule->has_clear, rule->clear, !above);
 	if (alert_is_ours(rule->alert, NULL, 0))
-		findings_error(f, d->where,
-		               "/alert: %.*s is a built-in alert; choose a different name for your "
-		               "own alert",
-		               STR_ARG(rule->alert));
+		RECORD_ERROR(c,
+		             "/alert: %.*s is a built-in alert; choose a different name for your "
+		             "own alert",
+		             STR_ARG(rule->alert));
 }
 
 /* A cost rule always tests whether a month is above the limit, so it has no other settings. */
-static void check_cost(const struct definition *d, struct findings *f)
+static void check_cost(const struct record_check *c)
 {
-	const struct rule_defined *rule = d->record;
+	const struct rule_defined *rule = c->record;
 	enum cost_step step;
 
 	if (!rule->kind.ptr || !rule->has_limit || rule->limit <= 0)
-		findings_error(f, d->where,
-		               "%s: the rule needs a scope and a limit above 0 for its measure",
-		               rule->kind.ptr ? "/limit" : "/scope");
+		RECORD_ERROR(c, "%s: the rule needs a scope and a limit above 0 for its measure",
+		             rule->kind.ptr ? "/limit" : "/scope");
 	if (!cost_step_parse(rule->measure, &step) || !cost_counts_results(step))
-		findings_error(f, d->where,
-		               "/measure: write per_lead, per_visit, per_subscription or "
-		               "per_signing");
+		RECORD_ERROR(c, "/measure: write per_lead, per_visit, per_subscription or "
+		                "per_signing");
 	if (rule->test.ptr || rule->period.ptr || rule->of.items || rule->has_critical ||
 	    rule->has_clear || rule->has_sample)
-		findings_error(f, d->where,
-		               "test, period, of, critical, clear and sample cannot be set for "
-		               "cost_per_result_high: remove them");
+		RECORD_ERROR(c, "test, period, of, critical, clear and sample cannot be set for "
+		                "cost_per_result_high: remove them");
 }
 
-static void check_rule(const struct catalog *catalog, const struct definition *d,
-                       struct findings *f)
+static void check_rule(const struct record_check *c)
 {
-	const struct rule_defined *rule = d->record;
+	const struct rule_defined *rule = c->record;
 
-	(void)catalog;
 	if (rule->measure.ptr && str_eq(rule->alert, STR("cost_per_result_high")))
-		check_cost(d, f);
+		check_cost(c);
 	else if (rule->test.ptr)
-		check_test(d, f);
+		check_test(c);
 	else
-		check_change(d, f);
+		check_change(c);
 }
 
 /* ---- scorecards --------------------------------------------------------------------- */
 
-static void check_score_row(const struct definition *d, const struct scorecard_defined_row *row,
-                            uint32_t i, struct findings *f)
+static void check_score_row(const struct record_check *c, const struct scorecard_defined_row *row,
+                            uint32_t i)
 {
 	char path[40];
 
 	snprintf(path, sizeof(path), "/rows/%u/measure", i);
-	check_measure(d, path, row->measure, f);
+	check_measure(c, path, row->measure);
 	for (uint32_t n = 0; n < row->of.count; n++) {
 		snprintf(path, sizeof(path), "/rows/%u/of/%u", i, n);
 		if (row->of.count > 1 || !str_eq(row->of.items[n], STR("target")))
-			check_measure(d, path, row->of.items[n], f);
+			check_measure(c, path, row->of.items[n]);
 	}
 	if (row->from == row->to)
-		findings_error(f, d->where,
-		               "/rows/%u/to: %" PRId64
-		               " equals /from: set from to the value that earns no points, and to "
-		               "to the value that earns full points",
-		               i, row->to);
+		RECORD_ERROR(c,
+		             "/rows/%u/to: %" PRId64
+		             " equals /from: set from to the value that earns no points, and to "
+		             "to the value that earns full points",
+		             i, row->to);
 }
 
-static void check_scorecard(const struct catalog *catalog, const struct definition *d,
-                            struct findings *f)
+static void check_scorecard(const struct record_check *c)
 {
-	const struct scorecard_defined *card = d->record;
+	const struct scorecard_defined *card = c->record;
 	int64_t weights = 0;
 
-	(void)catalog;
 	for (uint32_t i = 0; i < card->rows.count; i++) {
-		check_score_row(d, &card->rows.items[i], i, f);
+		check_score_row(c, &card->rows.items[i], i);
 		weights += card->rows.items[i].weight;
 	}
 	if (weights != 100)
-		findings_error(f, d->where,
-		               "/rows: the weights add up to %" PRId64 ", and not to 100", weights);
+		RECORD_ERROR(c, "/rows: the weights add up to %" PRId64 ", and not to 100",
+		             weights);
 }
 
 /* ---- entry point ------------------------------------------------------------ */
 
 static const struct {
 	const struct record_type *type;
-	void (*check)(const struct catalog *, const struct definition *, struct findings *);
+	void (*check)(const struct record_check *);
 } checks[] = {
 	{ &calendar_defined_type, check_calendar },
 	{ &deadline_defined_type, check_deadline },
@@ -506,9 +467,11 @@ static const struct {
 
 void record_check(const struct catalog *catalog, const struct definition *d, struct findings *f)
 {
+	const struct record_check c = { catalog, d, d->id, d->record, f };
+
 	for (size_t i = 0; i < ARRAY_LENGTH(checks); i++)
 		if (d->kind->defined_type == checks[i].type)
-			checks[i].check(catalog, d, f);
-	kpi_check(catalog, d, f);
+			checks[i].check(&c);
+	kpi_check(&c);
 	measure_check(catalog, d, f);
 }

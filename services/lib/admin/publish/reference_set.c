@@ -14,6 +14,7 @@
 #include "services/lib/admin/publish/logic_version_check.h"
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/memory_session.h"
+#include "services/lib/table/json_text.h"
 
 #define TRANSACTION_MS 60000
 
@@ -51,14 +52,6 @@ void reference_set_init(struct reference_set *set)
 	findings_init(&set->findings);
 }
 
-static void note_currency(void *self, struct str id, const void *record)
-{
-	struct reference_set *set = self;
-
-	(void)id;
-	set->document.tables.currency = ((const struct company_defined *)record)->currency;
-}
-
 struct rc reference_set_open(struct reference_set *set, struct session *session, bool dry)
 {
 	set->session = session;
@@ -71,7 +64,9 @@ struct rc reference_set_open(struct reference_set *set, struct session *session,
 		memory_session_read(session, 0, catalog_add_published, set->catalog);
 	else
 		TRY(read_published(set));
-	catalog_each(set->catalog, "company", note_currency, set);
+	FOR_EACH_KNOWN (d, set->catalog, "company")
+		set->document.tables.currency =
+			record_str(&company_defined_type, d->record, "currency");
 	return OK;
 }
 
@@ -90,7 +85,6 @@ struct rc reference_set_read(struct reference_set *set, const char *const *files
 	struct findings of_files;
 
 	set->document.trial = set->trial;
-	set->document.force = set->force;
 	set->document.catalog = set->catalog;
 	set->document.session = set->session;
 	set->document.now_ms = set->now_ms;
@@ -129,12 +123,9 @@ static struct rc send_definition(struct reference_set *set, const struct definit
 {
 	const char *flag = d->inherits_date ? INHERITED_DATE_HEADER : NULL;
 	SCOPED_ARENA(memory, 1024);
-	struct buf said;
-	struct str key;
+	struct str said = record_to_json(definition_type(d), d->record, &memory);
+	struct str key = arena_printf(&memory, "%s:%.*s", d->kind->word, STR_ARG(d->id));
 
-	buf_init(&said, &memory);
-	record_encode(definition_type(d), d->record, &said);
-	key = arena_printf(&memory, "%s:%.*s", d->kind->word, STR_ARG(d->id));
 	return letter_send(set->broadcast, &(struct letter){ .time_ms = set->now_ms,
 	                                                     .topic = str_from_c(set->topic),
 	                                                     .key = key,
@@ -142,7 +133,7 @@ static struct rc send_definition(struct reference_set *set, const struct definit
 	                                                     .flag = flag,
 	                                                     .type = definition_type(d),
 	                                                     .data = d->record,
-	                                                     .said = buf_str(&said) });
+	                                                     .said = said });
 }
 
 struct rc reference_set_write(struct reference_set *set)
@@ -150,28 +141,24 @@ struct rc reference_set_write(struct reference_set *set)
 	const struct document *document = &set->document;
 	struct tallyworks_reference_ended ended = { .records = 0 };
 	SCOPED_BUF(said);
-	struct rc rc = OK;
 
 	TRY(audit_start(set->session->audit));
-	for (unsigned i = 0; i < document->count && rc_ok(rc); i++) {
+	for (unsigned i = 0; i < document->count; i++) {
 		const struct definition *d = &document->definitions[i];
 
 		if (d->unchanged)
 			continue;
 		record_encode(definition_type(d), d->record, &said);
-		rc = send_definition(set, d);
+		TRY(send_definition(set, d));
 		ended.records++;
 	}
-	if (rc_ok(rc))
-		rc = letter_send(set->broadcast,
-		                 &(struct letter){ .time_ms = set->now_ms,
-		                                   .topic = str_from_c(set->topic),
-		                                   .key = STR("tallyworks:end"),
-		                                   .control = true,
-		                                   .type = &tallyworks_reference_ended_type,
-		                                   .data = &ended,
-		                                   .said = buf_str(&said) });
-	TRY(rc);
+	TRY(letter_send(set->broadcast, &(struct letter){ .time_ms = set->now_ms,
+	                                                  .topic = str_from_c(set->topic),
+	                                                  .key = STR("tallyworks:end"),
+	                                                  .control = true,
+	                                                  .type = &tallyworks_reference_ended_type,
+	                                                  .data = &ended,
+	                                                  .said = buf_str(&said) }));
 	return kafka_broadcast_sync(set->broadcast, &set->pin);
 }
 

@@ -25,7 +25,6 @@ struct reference_set {
 	const struct str *contents; /* If set, the files are not read from disk. */
 	int64_t now_ms;
 	bool trial;       /* nothing will be published: warnings of what that does are left out */
-	bool force;       /* what is doubtful is meant */
 	unsigned records; /* in the files */
 	unsigned changed; /* of them those that say something new */
 	int64_t pin;      /* offset of the end record, once it is written */
@@ -36,6 +35,10 @@ void reference_set_init(struct reference_set *);
 /* Opens the transaction (unless dry) and reads what is published. */
 struct rc reference_set_open(struct reference_set *, struct session *, bool dry);
 void reference_set_release(struct reference_set *);
+/* Declares an empty set that is released when it goes out of scope. */
+#define SCOPED_REFERENCE_SET(name)                                                 \
+	struct reference_set name __attribute__((cleanup(reference_set_release))); \
+	reference_set_init(&name)
 /* Reads and checks the files; the caller shows the findings. RC_DATA: there are errors. */
 struct rc reference_set_read(struct reference_set *, const char *const *files, unsigned count);
 /* Writes the changed records, what must be repeated for them, and the end record, and knows the

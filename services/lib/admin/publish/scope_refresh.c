@@ -1,75 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/publish/scope_refresh.h"
 
-#include "common/base/hash.h"
-#include "common/base/table.h"
+#include "common/base/id_map.h"
 #include "common/domain/target.h"
 #include "services/lib/admin/letter.h"
 
-struct scope {
-	struct scope *next;
-	struct str name; /* "<kind>:<id>": the message key of its rows */
-};
-
 struct scope_refresh {
 	struct reference_set *set;
-	struct table names;
-	struct scope *first;
-	struct str kind;       /* The scope kind that is being listed. */
+	struct id_map names; /* Each name is "<kind>:<id>", the message key of the scope's rows. */
 	struct str_list kinds; /* The scope kinds that changed rules evaluate. */
 };
 
 /* ---- affected scopes -------------------------------------------------------- */
 
-static bool is_scope(const void *item, const void *name)
-{
-	return str_eq(((const struct scope *)item)->name, *(const struct str *)name);
-}
-
 static void add_scope(struct scope_refresh *refresh, struct str kind, struct str id)
 {
-	struct arena *memory = refresh->set->session->memory;
-	struct str name = arena_join(memory, (struct str[]){ kind, STR(":"), id }, 3);
-	struct scope *scope;
+	struct str parts[] = { kind, STR(":"), id };
 
-	if (table_find(&refresh->names, hash64(name), is_scope, &name))
-		return;
-	scope = arena_alloc(memory, sizeof(*scope));
-	*scope = (struct scope){ refresh->first, name };
-	refresh->first = scope;
-	table_add(&refresh->names, hash64(name), scope);
-}
-
-static void add_record(void *self, struct str id, const void *record)
-{
-	struct scope_refresh *refresh = self;
-
-	(void)record;
-	add_scope(refresh, refresh->kind, id);
-}
-
-static void add_unit(void *self, struct str id, const void *record)
-{
-	struct scope_refresh *refresh = self;
-
-	if (str_eq(((const struct unit_defined *)record)->kind, refresh->kind))
-		add_scope(refresh, refresh->kind, id);
+	id_map_get(&refresh->names, arena_join(refresh->names.arena, parts, 3));
 }
 
 /* Adds the published scopes of a kind. Campaigns have no reference record. */
 static void add_published(struct scope_refresh *refresh, struct str kind)
 {
-	const char *word =
-		str_eq(kind, STR("payee"))
-			? "person"
-			: arena_printf(refresh->set->session->memory, "%.*s", STR_ARG(kind)).ptr;
+	const struct kind *records = kind_find(str_eq(kind, STR("payee")) ? STR("person") : kind);
 
-	refresh->kind = kind;
-	catalog_each(refresh->set->catalog, "unit", add_unit, refresh);
+	FOR_EACH_KNOWN (unit, refresh->set->catalog, "unit")
+		if (str_eq(((const struct unit_defined *)unit->record)->kind, kind))
+			add_scope(refresh, kind, unit->id);
 	if (str_eq(kind, STR("company")))
 		add_scope(refresh, kind, STR("all"));
-	else
-		catalog_each(refresh->set->catalog, word, add_record, refresh);
+	else if (records)
+		FOR_EACH_KNOWN (d, refresh->set->catalog, records->word)
+			add_scope(refresh, kind, d->id);
 }
 
 /* "sales:<kind>:<id>:<period>"; an id may have colons, a period has none. */
@@ -102,7 +65,7 @@ static void add_kind(struct scope_refresh *refresh, struct str kind)
 {
 	if (!kind.ptr || str_list_has(&refresh->kinds, kind))
 		return;
-	refresh->kinds.items[refresh->kinds.count++] = kind;
+	LIST_APPEND(refresh->names.arena, refresh->kinds, kind);
 	add_published(refresh, kind);
 }
 
@@ -120,9 +83,6 @@ static void find_scopes(struct scope_refresh *refresh)
 	const struct document *document = &refresh->set->document;
 	struct str kind, id;
 
-	refresh->kinds.items =
-		arena_alloc(refresh->set->session->memory,
-	                    (2 * document->count + 1) * sizeof(*refresh->kinds.items));
 	FOR_EACH_N (const struct definition, d, document->definitions, document->count) {
 		if (d->unchanged)
 			continue;
@@ -179,14 +139,14 @@ struct rc scope_refresh_send(struct reference_set *set, const struct fleet *scor
 {
 	struct letter_blocks blocks = letter_blocks_to(set->session, scoreboard, &measure_type);
 	struct measure row = { .day = zone_history_day(catalog_zones(set->catalog), set->now_ms) };
-	struct scope_refresh refresh = { .set = set };
+	struct scope_refresh refresh = { set, .names = ID_MAP(struct str, set->session->memory) };
 
-	table_init(&refresh.names);
 	find_scopes(&refresh);
-	table_release(&refresh.names);
-	for (const struct scope *scope = refresh.first; scope; scope = scope->next) {
-		scope_parse(scope->name, &row.kind, &row.id);
-		TRY(letter_blocks_add(&blocks, scope->name, &row));
+	for (unsigned i = refresh.names.count; i-- > 0;) {
+		struct str name = ((const struct str *)refresh.names.items)[i];
+
+		scope_parse(name, &row.kind, &row.id);
+		TRY(letter_blocks_add(&blocks, name, &row));
 	}
 	TRY(send_late_budgets(set, row.day, &blocks));
 	return letter_blocks_flush(&blocks);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/publish/succession.h"
 
+#include "common/base/array.h"
 #include "common/base/sort.h"
 
 /* The state of a pass over one ID's records in order of valid_from. */
@@ -47,16 +48,8 @@ void succession_sort(struct definition *definitions, unsigned count, struct aren
 static const struct definition *find_same_start(const struct definition *sorted, unsigned count,
                                                 const struct definition *like)
 {
-	unsigned end = 0;
+	unsigned end = PARTITION_POINT(i, count, sorted[i].from_ms <= like->from_ms);
 
-	while (end < count) {
-		unsigned middle = end + (count - end) / 2;
-
-		if (sorted[middle].from_ms <= like->from_ms)
-			end = middle + 1;
-		else
-			count = middle;
-	}
 	for (; end > 0 && sorted[end - 1].from_ms == like->from_ms; end--)
 		if (sorted[end - 1].withdrawn == like->withdrawn)
 			return &sorted[end - 1];

@@ -39,8 +39,7 @@ struct str_list schema_fields_after(const struct worker *worker, uint32_t versio
 	return names;
 }
 
-static struct rc publish(struct session *session, struct reference_set *set,
-                         const struct tallyworks_schema_selected *record)
+struct rc schema_select(struct session *session, const struct tallyworks_schema_selected *record)
 {
 	struct str key = arena_printf(session->memory, "schema:%.*s", STR_ARG(record->worker));
 	struct str description = arena_printf(
@@ -48,34 +47,24 @@ static struct rc publish(struct session *session, struct reference_set *set,
 		STR_ARG(record->worker),
 		STR_ARG(record->source.ptr ? record->source : STR("all sources")), record->version);
 	struct fleet fleets[FLEETS_MOST];
+	SCOPED_REFERENCE_SET(set);
 	unsigned count;
 
 	TRY(session_fleets(session, NULL, fleets, &count));
-	TRY(reference_set_open(set, session, false));
+	TRY(reference_set_open(&set, session, false));
 	audit_describe(session->audit, "logic advance", record->worker, "%s", description.ptr);
 	TRY(audit_start(session->audit));
-	TRY(letter_send(set->broadcast, &(struct letter){ .topic = str_from_c(set->topic),
-	                                                  .key = key,
-	                                                  .control = true,
-	                                                  .time_ms = set->now_ms,
-	                                                  .type = &tallyworks_schema_selected_type,
-	                                                  .data = record,
-	                                                  .said = description }));
-	TRY(reference_set_write(set));
+	TRY(letter_send(set.broadcast, &(struct letter){ .topic = str_from_c(set.topic),
+	                                                 .key = key,
+	                                                 .control = true,
+	                                                 .time_ms = set.now_ms,
+	                                                 .type = &tallyworks_schema_selected_type,
+	                                                 .data = record,
+	                                                 .said = description }));
+	TRY(reference_set_write(&set));
 	for (unsigned i = 0; i < count; i++)
-		TRY(reference_set_mark(set, &fleets[i]));
-	return kafka_broadcast_commit(set->broadcast);
-}
-
-struct rc schema_select(struct session *session, const struct tallyworks_schema_selected *record)
-{
-	struct reference_set set;
-	struct rc rc;
-
-	reference_set_init(&set);
-	rc = publish(session, &set, record);
-	reference_set_release(&set);
-	return rc;
+		TRY(reference_set_mark(&set, &fleets[i]));
+	return kafka_broadcast_commit(set.broadcast);
 }
 
 struct rc schema_preserve(struct session *session, const struct worker *worker,
