@@ -5,7 +5,6 @@
 #include "common/base/hash.h"
 #include "common/base/limits.h"
 #include "common/base/uuid.h"
-#include "common/host/connection.h"
 #include "common/codec/message.h"
 
 #define POST_MS 10000
@@ -16,21 +15,11 @@ int64_t letter_now_ms(void)
 	return system_wall_ms();
 }
 
-/* A UUID over the type and what is said. */
-static struct uuid_text id_of(const char *type, struct str said)
-{
-	struct uuid_text id;
-	SCOPED_BUF(name);
-
-	buf_printf(&name, "%s\n", type);
-	buf_put(&name, said);
-	id = uuid_v5(tally_uuid_namespace, buf_str(&name));
-	return id;
-}
-
 void letter_encode(const struct letter *letter, struct buf *out)
 {
-	struct uuid_text id = id_of(letter->type->name, letter->said);
+	SCOPED_ARENA(scratch, 256);
+	struct str name[] = { str_from_c(letter->type->name), STR("\n"), letter->said };
+	struct uuid_text id = uuid_v5(tally_uuid_namespace, arena_join(&scratch, name, 3));
 	struct cloudevent event = {
 		.id = str_of(id.text, sizeof(id.text)),
 		.source = SOURCE,
@@ -71,7 +60,7 @@ struct rc letter_send_reference(struct session *session, const char *noun, struc
 	struct str key = arena_printf(arena, "%s:%.*s", noun, STR_ARG(id));
 	int64_t now_ms = letter_now_ms();
 	struct letter letter = {
-		.topic = str_from_c(connection_topic(session->config, "reference", arena)),
+		.topic = str_from_c(session->reference_topic),
 		.key = key,
 		.subject = key,
 		.time_ms = now_ms,
@@ -97,24 +86,25 @@ struct rc letter_post(struct session *session, const struct worker *worker, cons
 	return kafka_broadcast_commit(session->broadcast);
 }
 
-struct rc letter_send_block(struct kafka_broadcast *broadcast, struct str topic, int32_t partition,
-                            const char *kind, struct buf *entries)
+static struct rc send_partition(struct letter_blocks *b, int32_t partition)
 {
+	struct buf *entries = &b->entries[partition];
 	/* tw-control tells tallyctl's records from those of workers. */
 	const struct header headers[] = {
 		{ STR("content-type"), STR("application/json") },
-		{ STR("tw-entry"), str_from_c(kind) },
+		{ STR("tw-entry"), str_from_c(b->type->name) },
 		{ STR("tw-control"), STR("1") },
 	};
 
 	if (entries->len == 0)
 		return OK;
 	buf_put_char(entries, ']');
-	TRY(kafka_broadcast_send(broadcast, &(struct outgoing){ .topic = topic,
-	                                                        .partition = partition,
-	                                                        .value = buf_str(entries),
-	                                                        .headers = headers,
-	                                                        .header_count = 3 }));
+	TRY(kafka_broadcast_send(b->session->broadcast,
+	                         &(struct outgoing){ .topic = str_from_c(b->fleet->topic),
+	                                             .partition = partition,
+	                                             .value = buf_str(entries),
+	                                             .headers = headers,
+	                                             .header_count = 3 }));
 	buf_clear(entries);
 	return OK;
 }
@@ -128,12 +118,6 @@ struct letter_blocks letter_blocks_to(struct session *session, const struct flee
 	for (int32_t p = 0; p < fleet->partitions; p++)
 		buf_init(&entries[p], session->memory);
 	return (struct letter_blocks){ session, fleet, type, entries };
-}
-
-static struct rc send_partition(struct letter_blocks *b, int32_t partition)
-{
-	return letter_send_block(b->session->broadcast, str_from_c(b->fleet->topic), partition,
-	                         b->type->name, &b->entries[partition]);
 }
 
 struct rc letter_blocks_add(struct letter_blocks *b, struct str key, const void *entry)

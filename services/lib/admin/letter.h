@@ -33,12 +33,7 @@ struct rc letter_send_reference(struct session *, const char *noun, struct str i
                                 const struct record_type *, const void *record);
 /* Sends it to the worker that reads it, in a transaction of its own; the key says where. */
 struct rc letter_post(struct session *, const struct worker *, const char *name, struct letter *);
-/* Entries of one kind ("measure"), as our workers send them: `entries` holds them with commas
- * between, behind an open bracket. An empty one is not sent; it is cleared. */
-struct rc letter_send_block(struct kafka_broadcast *, struct str topic, int32_t partition,
-                            const char *kind, struct buf *entries);
-
-/* Any number of them on their way to a worker, in the session's transaction and arena. */
+/* Collects entries of one kind for a worker, in the session's transaction and arena. */
 struct letter_blocks {
 	struct session *session;
 	const struct fleet *fleet;

@@ -5,7 +5,7 @@
 
 const char *const item_decision_names[ITEM_DECISIONS] = { "accept", "ignore", "post", "dismiss" };
 
-struct str open_item_id(const char *kind, struct str key, struct arena *arena)
+static struct str open_item_id(const char *kind, struct str key, struct arena *arena)
 {
 	struct uuid_text id =
 		uuid_v5(tally_uuid_namespace, arena_printf(arena, "%s\n%.*s", kind, STR_ARG(key)));

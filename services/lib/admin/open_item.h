@@ -79,7 +79,6 @@ struct item_provider {
 /* Lists the item unless it is settled. The key, subject, month and cause are copied. The other
  * members must live in the session's arena. */
 void open_item_add(struct item_search *, struct open_item);
-struct str open_item_id(const char *kind, struct str key, struct arena *);
 /* Returns the sum of the decisions about an item, or NULL if there is none. The snapshot's
  * `settlements` list all settled items, with their kinds and keys. */
 const struct item_settlement *open_item_settlement(const struct reference_snapshot *,

@@ -168,6 +168,16 @@ struct rc outputs_read(struct session *session, const struct fleet *fleet, struc
 
 /* ---- reference data ------------------------------------------------------ */
 
+void store_cleanup(struct reference_store **store)
+{
+	reference_store_free(*store);
+}
+
+struct reference newest_reference(const struct reference_store *store, uint32_t logic_version)
+{
+	return (struct reference){ store, reference_store_newest_end(store), logic_version };
+}
+
 static void add_reference(void *store, const struct message *m)
 {
 	if (m->offset >= reference_store_next(store))
@@ -176,20 +186,14 @@ static void add_reference(void *store, const struct message *m)
 
 struct rc reference_read(struct session *session, struct reference_store *store)
 {
-	struct arena memory; /* some read it again and again */
-	struct rc rc;
 	int64_t next;
 
 	if (session->in_memory) {
 		memory_session_read(session, reference_store_next(store), add_reference, store);
 		return OK;
 	}
-	arena_init(&memory, 256);
-	rc = kafka_cluster_read(session->cluster,
-	                        connection_topic(session->config, "reference", &memory), 0,
-	                        reference_store_next(store), add_reference, store, &next);
-	arena_release(&memory);
-	TRY(rc);
+	TRY(kafka_cluster_read(session->cluster, session->reference_topic, 0,
+	                       reference_store_next(store), add_reference, store, &next));
 	if (next > reference_store_next(store))
 		reference_store_set_next(store, next);
 	return OK;
@@ -198,7 +202,6 @@ struct rc reference_read(struct session *session, struct reference_store *store)
 /* ---- control records --------------------------------------------------- */
 
 struct controls {
-	struct session *session;
 	const struct fleet *fleet;
 	int64_t cursor;
 	struct arena memory;  /* of one record */
@@ -209,35 +212,33 @@ struct controls {
 	int64_t newest_end_of_all;
 };
 
-static bool decode(struct controls *c, const struct message *m, const struct record_type *type,
-                   const void **data)
+const void *control_data(const struct message *m, const struct record_type *type,
+                         struct arena *arena)
 {
 	struct envelope envelope;
 	struct fault fault;
 
-	arena_clear(&c->memory);
-	if (!control_decode(m, STR(""), 0, &c->memory, &envelope) ||
+	if (!control_decode(m, STR(""), 0, arena, &envelope) ||
 	    !str_eq_c(envelope.event.type, type->name) ||
-	    !envelope_data(&envelope, type, &c->memory, &fault))
-		return false;
-	*data = envelope.event.data;
-	return true;
+	    !envelope_data(&envelope, type, arena, &fault))
+		return NULL;
+	return envelope.event.data;
 }
 
 static void take_control(void *self, const struct message *m)
 {
 	struct controls *c = self;
-	const void *data;
+	const struct tallyworks_reference_advanced *marker;
+	const struct tallyworks_logic_advanced *order;
 
-	if (decode(c, m, &tallyworks_reference_advanced_type, &data)) {
-		const struct tallyworks_reference_advanced *marker = data;
-
+	arena_clear(&c->memory);
+	marker = control_data(m, &tallyworks_reference_advanced_type, &c->memory);
+	order = control_data(m, &tallyworks_logic_advanced_type, &c->memory);
+	if (marker) {
 		if (c->first_marker < 0)
 			c->first_marker = marker->pin;
 		c->last_marker = marker->pin;
-	} else if (decode(c, m, &tallyworks_logic_advanced_type, &data)) {
-		const struct tallyworks_logic_advanced *order = data;
-
+	} else if (order) {
 		if (!str_eq_c(order->worker, c->fleet->worker->name) ||
 		    order->version > c->fleet->worker->logic_version)
 			return;
@@ -251,9 +252,9 @@ static void take_control(void *self, const struct message *m)
 static void take_end(void *self, const struct message *m)
 {
 	struct controls *c = self;
-	const void *data;
 
-	if (!decode(c, m, &tallyworks_reference_ended_type, &data))
+	arena_clear(&c->memory);
+	if (!control_data(m, &tallyworks_reference_ended_type, &c->memory))
 		return;
 	c->newest_end_of_all = m->offset;
 	if (m->offset < c->first_marker)
@@ -265,9 +266,8 @@ static void take_end(void *self, const struct message *m)
 struct rc beginning_read(struct session *session, const struct fleet *fleet, int32_t partition,
                          struct log_span span, int64_t cursor, struct beginning *out)
 {
-	const char *reference = connection_topic(session->config, "reference", session->memory);
-	struct controls c = { .session = session,
-		              .fleet = fleet,
+	const char *reference = session->reference_topic;
+	struct controls c = { .fleet = fleet,
 		              .cursor = cursor,
 		              .first_marker = -1,
 		              .last_marker = -1,

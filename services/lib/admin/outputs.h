@@ -38,6 +38,14 @@ const struct output *output_of_message(const struct worker *, struct str topic,
 /* The worker whose input topic it is (without prefix), or NULL. */
 const struct worker *topic_reader(struct str topic);
 
+/* Returns the data of a control record, or NULL if the message is not one of this type. */
+const void *control_data(const struct message *, const struct record_type *, struct arena *);
+
+/* Declares an empty store that is freed when it goes out of scope. */
+#define SCOPED_STORE(name) \
+	struct reference_store *name __attribute__((cleanup(store_cleanup))) = reference_store_new()
+void store_cleanup(struct reference_store **);
+struct reference newest_reference(const struct reference_store *, uint32_t logic_version);
 /* Takes in what the reference topic has beyond what the store has. */
 struct rc reference_read(struct session *, struct reference_store *);
 

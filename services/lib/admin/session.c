@@ -22,6 +22,7 @@
 struct rc session_open(struct session *session, const struct config *config, struct arena *memory)
 {
 	*session = (struct session){ .config = config, .memory = memory };
+	session->reference_topic = connection_topic(config, "reference", memory);
 	connection_kafka(session->config, NULL, session->memory, &session->kafka_options);
 	connection_redis(session->config, NULL, &session->redis_options);
 	session->kafka_options.retry = &session->kafka_retry;
@@ -67,7 +68,7 @@ struct query session_query(const struct session *session)
 
 struct rc session_snapshot(struct session *session, const struct reference_snapshot **out)
 {
-	const char *topic = connection_topic(session->config, "reference", session->memory);
+	const char *topic = session->reference_topic;
 	struct reference_snapshot *previous = session->snapshot;
 	struct topic_state state;
 
@@ -217,6 +218,12 @@ struct rc session_fleet(struct session *session, const struct worker *worker, st
 	unsigned count;
 
 	return session_fleets(session, worker, out, &count);
+}
+
+struct rc session_spans(struct session *session, const struct fleet *fleet, struct log_span **out)
+{
+	*out = arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(**out));
+	return kafka_cluster_spans(session->cluster, fleet->topic, fleet->partitions, *out);
 }
 
 struct rc session_read_through(const struct session *session, const char *topic, int32_t partition,

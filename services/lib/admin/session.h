@@ -32,6 +32,7 @@ struct query;
 struct session {
 	const struct config *config;
 	struct arena *memory;
+	const char *reference_topic; /* This includes topic.prefix, and is NULL for `in_memory`. */
 	struct kafka_options kafka_options;
 	struct redis_options redis_options;
 	struct retry_policy kafka_retry, redis_retry;
@@ -104,6 +105,8 @@ struct rc session_fleets(struct session *, const struct worker *only, struct fle
 /* One that has to be there. */
 struct rc session_fleet(struct session *, const struct worker *, struct fleet *out);
 
+/* Reads the offsets of each partition of the worker's input into the session's arena. */
+struct rc session_spans(struct session *, const struct fleet *, struct log_span **out);
 /* kafka_cluster_read_through(), with the patience that transaction.timeout.ms asks for. */
 struct rc session_read_through(const struct session *, const char *topic, int32_t partition,
                                struct log_span, record_fn *each, void *self);

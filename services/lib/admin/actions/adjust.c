@@ -177,20 +177,16 @@ static struct rc calculate_pay(struct session *session, int64_t time_ms, struct 
 	struct preview_options settings = { .store = session->snapshot->store,
 		                            .workers = { { .worker = &commissions_worker } } };
 	struct letter letter = letter_of(&out->adjustment, time_ms);
-	struct preview *preview;
+	SCOPED_PREVIEW(preview);
 	struct buf event = { .arena = session->memory };
-	struct rc rc;
 
 	preview_include_awards(&settings);
 	TRY(stored_state_use(session, &settings));
 	letter_encode(&letter, &event);
 	preview = preview_new(&settings);
 	preview_add_event(preview, &commissions_worker, letter.key, buf_str(&event), 0);
-	rc = preview_run(preview);
-	if (rc_ok(rc))
-		rc = payout_preview_run(preview, session_query(session), &out->pay);
-	preview_free(preview);
-	return rc;
+	TRY(preview_run(preview));
+	return payout_preview_run(preview, session_query(session), &out->pay);
 }
 
 static struct rc send_event(struct session *session, const struct adjust_request *request,
@@ -236,7 +232,6 @@ struct rc adjust_pay(struct session *session, const struct adjust_request *reque
 {
 	int64_t now_ms = letter_now_ms(), time_ms = now_ms / MS_PER_MINUTE * MS_PER_MINUTE;
 	const struct reference_snapshot *snapshot;
-	struct period_name month;
 
 	*out = (struct adjust_result){ 0 };
 	TRY(check_texts(request));
@@ -256,8 +251,8 @@ struct rc adjust_pay(struct session *session, const struct adjust_request *reque
 		TRY(check_commission(session, &out->adjustment));
 	if (!request->preview)
 		return send_event(session, request, time_ms, out);
-	month = period_of(PERIOD_MONTH, business_day(&snapshot->reference, time_ms));
-	out->posted_month = arena_str(session->memory, period_str(&month));
+	out->posted_month = period_in_arena(
+		PERIOD_MONTH, business_day(&snapshot->reference, time_ms), session->memory);
 	if (!request->pay_is_optional)
 		return calculate_pay(session, time_ms, out);
 	if (!rc_ok(calculate_pay(session, time_ms, out)))

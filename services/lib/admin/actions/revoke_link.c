@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 
-#include "common/host/connection.h"
 #include "services/lib/admin/audit_recorder.h"
 #include "services/lib/admin/letter.h"
 
@@ -18,7 +17,7 @@ struct rc revoke_link(struct session *session, const struct link_revoked *record
 	                                            STR_ARG(record->scope_id));
 	struct str key = arena_printf(arena, "link:%.*s", STR_ARG(subject));
 	struct letter letter = {
-		.topic = str_from_c(connection_topic(session->config, "reference", arena)),
+		.topic = str_from_c(session->reference_topic),
 		.key = key,
 		.subject = key,
 		.time_ms = record->revoked_ms,

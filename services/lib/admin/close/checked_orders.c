@@ -9,14 +9,13 @@
 
 #include "common/base/array.h"
 #include "common/base/timestamp.h"
-#include "common/host/connection.h"
 #include "services/lib/admin/close/closing.h"
 #include "services/lib/table/json_text.h"
 
 struct checked_search {
 	uint32_t logic_version;
 	int64_t until_ms, offset;
-	struct arena scratch;
+	struct arena *scratch;
 };
 
 static void find_last_check(void *self, const struct message *message)
@@ -26,10 +25,10 @@ static void find_last_check(void *self, const struct message *message)
 	struct envelope envelope;
 	struct fault fault;
 
-	arena_clear(&s->scratch);
+	arena_clear(s->scratch);
 	if (!str_starts(message->key, STR("period:")) ||
-	    !envelope_decode(message, STR("reference"), 0, &s->scratch, &envelope, &fault) ||
-	    !envelope_data(&envelope, &period_closed_type, &s->scratch, &fault))
+	    !envelope_decode(message, STR("reference"), 0, s->scratch, &envelope, &fault) ||
+	    !envelope_data(&envelope, &period_closed_type, s->scratch, &fault))
 		return;
 	closed = envelope.event.data;
 	if (closed->checked_logic != s->logic_version)
@@ -82,20 +81,17 @@ static void apply_later_record(void *self, const struct message *message)
 
 struct rc closing_checked_until(struct closing *c, uint32_t logic_version, int64_t *out_ms)
 {
-	const char *topic = connection_topic(c->session->config, "reference", c->session->memory);
-	struct checked_search s = { .logic_version = logic_version };
+	const char *topic = c->session->reference_topic;
+	SCOPED_ARENA(scratch, 4096);
+	struct checked_search s = { .logic_version = logic_version, .scratch = &scratch };
 	struct log_span span;
-	struct rc rc;
 
 	*out_ms = c->follows_open_month ? c->checked.until_ms : 0;
 	if (*out_ms || !c->snapshot->closed_count)
 		return OK;
 	TRY(kafka_cluster_spans(c->session->cluster, topic, 1, &span));
 	span.end = c->snapshot->reference.pin + 1;
-	arena_init(&s.scratch, 4096);
-	rc = session_read_through(c->session, topic, 0, span, find_last_check, &s);
-	arena_release(&s.scratch);
-	TRY(rc);
+	TRY(session_read_through(c->session, topic, 0, span, find_last_check, &s));
 	span.start = s.offset;
 	if (s.until_ms > 0)
 		TRY(session_read_through(c->session, topic, 0, span, apply_later_record, &s));

@@ -54,9 +54,7 @@ const char *close_issue_name(const struct close_issue *issue)
 void close_issues_put_json(struct json *j, const char *name, const struct close_issues *issues)
 {
 	json_put_open(j, name, '[');
-	for (unsigned i = 0; i < issues->count; i++) {
-		const struct close_issue *issue = &issues->items[i];
-
+	FOR_EACH (const struct close_issue, issue, *issues) {
 		json_open(j, '{');
 		json_put_text(j, "kind", close_issue_name(issue));
 		json_put_str(j, "subject", issue->subject);
@@ -324,15 +322,8 @@ static int compare_issues(const void *a, const void *b)
 {
 	const struct close_issue *x = a, *y = b;
 
-	if (x->amount_minor != y->amount_minor)
-		return x->amount_minor > y->amount_minor ? -1 : 1;
+	ORDER_DESCENDING(x->amount_minor, y->amount_minor);
 	return str_cmp(x->message, y->message);
-}
-
-static void sort_issues(struct close_issues *issues)
-{
-	if (issues->count)
-		qsort(issues->items, issues->count, sizeof(*issues->items), compare_issues);
 }
 
 struct rc close_period(struct session *session, const struct close_request *request,
@@ -357,8 +348,8 @@ struct rc close_period(struct session *session, const struct close_request *requ
 		out->settled_minor += out->statements[i]->settled_minor;
 		out->carried_minor += out->statements[i]->carried_minor;
 	}
-	sort_issues(&out->unpaid);
-	sort_issues(&out->warnings);
+	SORT(out->unpaid, compare_issues);
+	SORT(out->warnings, compare_issues);
 	snapshot_free(c.own_snapshot);
 	return rc;
 }

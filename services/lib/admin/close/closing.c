@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/close/closing.h"
 
-#include "common/host/connection.h"
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/progress.h"
+
+void id_sum_add(struct id_map *sums, struct str id, int64_t amount_minor)
+{
+	((struct id_sum *)id_map_intern(sums, id))->amount_minor += amount_minor;
+}
 
 const struct fleet *closing_fleet(const struct closing *c, const char *worker)
 {
@@ -34,8 +38,7 @@ struct rc closing_add_open_items(struct closing *c)
 	struct open_items found = open_items_find(c->session, c->snapshot, c->month_end_ms);
 
 	c->items = found;
-	for (unsigned i = 0; i < found.count; i++) {
-		const struct open_item *item = &found.items[i];
+	FOR_EACH (const struct open_item, item, found) {
 		struct close_issue *issue =
 			closing_add_issue(c, CLOSE_OPEN_ITEM, item->subject, item->amount_minor);
 
@@ -82,9 +85,7 @@ struct rc closing_read_reference(struct closing *c)
 	snapshot_free(c->own_snapshot);
 	c->snapshot = c->own_snapshot = NULL;
 	if (!c->run)
-		TRY(snapshot_read(session->cluster,
-		                  connection_topic(session->config, "reference", session->memory),
-		                  &c->own_snapshot));
+		TRY(snapshot_read(session->cluster, session->reference_topic, &c->own_snapshot));
 	c->snapshot = c->run ? session->snapshot : c->own_snapshot;
 	c->month_start_ms = snapshot_day_start_ms(c->snapshot, c->first_day);
 	c->month_end_ms = reference_month_end_ms(&c->snapshot->reference, c->first_day);

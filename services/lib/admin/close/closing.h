@@ -45,6 +45,15 @@ struct closing {
 	struct close_result *result;
 };
 
+/* An item of an id_map that adds up amounts. */
+struct id_sum {
+	struct str id;
+	int64_t amount_minor;
+};
+
+/* The ID is copied. */
+void id_sum_add(struct id_map *sums, struct str id, int64_t amount_minor);
+
 /* Returns NULL if the installation does not have this worker. */
 const struct fleet *closing_fleet(const struct closing *, const char *worker);
 /* Reads the reference data again, and checks that the month can be closed. */

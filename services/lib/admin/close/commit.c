@@ -7,7 +7,6 @@
  * marker, so it appears on exactly one statement. When all statements are issued, the record is
  * sent again with their number, which lets a payroll verify that it is complete.
  */
-#include "common/host/connection.h"
 #include "services/lib/admin/close/closing.h"
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/logic.h"
@@ -99,19 +98,6 @@ static struct rc add_entry(struct letter_blocks *blocks, const char *kind, struc
 		blocks, arena_printf(blocks->session->memory, "%s:%.*s", kind, STR_ARG(id)), entry);
 }
 
-/* The sum of the end offsets rises with every attempt to close, regardless of clocks. */
-static struct rc next_run(struct session *session, const struct fleet *fleet, int64_t *run)
-{
-	struct log_span *spans =
-		arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(*spans));
-
-	*run = 1;
-	TRY(kafka_cluster_spans(session->cluster, fleet->topic, fleet->partitions, spans));
-	for (int32_t p = 0; p < fleet->partitions; p++)
-		*run += spans[p].end;
-	return OK;
-}
-
 /* A team that decides its pool also submits its aggregates to contests. The rankings supersede
  * those scores, because they have a higher run. */
 static struct rc send_awards(struct closing *c, const struct contest_calls *calls)
@@ -119,11 +105,15 @@ static struct rc send_awards(struct closing *c, const struct contest_calls *call
 	const struct close_participants *all = &c->snapshot->participants;
 	const struct fleet *scoreboard = closing_fleet(c, "scoreboard");
 	struct letter_blocks blocks = letter_blocks_to(c->session, scoreboard, &call_type);
-	struct call pool = { .kind = STR("team"), .period = c->month };
+	struct call pool = { .kind = STR("team"), .period = c->month, .run = 1 };
+	struct log_span *spans;
 	struct decide decide = { .period = c->month };
 
 	TRY(begin(c));
-	TRY(next_run(c->session, scoreboard, &pool.run));
+	TRY(session_spans(c->session, scoreboard, &spans));
+	/* The sum of the end offsets rises with every attempt to close, regardless of clocks. */
+	for (int32_t p = 0; p < scoreboard->partitions; p++)
+		pool.run += spans[p].end;
 	decide.run = pool.run + 1;
 	for (uint32_t i = 0; all->has_pool && i < all->teams.count; i++) {
 		pool.id = all->teams.items[i];
@@ -160,7 +150,7 @@ static struct rc send_closed(struct closing *c, const struct period_closed *clos
 	struct arena *arena = c->session->memory;
 	struct str key = arena_printf(arena, "period:%.*s", STR_ARG(c->month));
 	struct letter letter = {
-		.topic = str_from_c(connection_topic(c->session->config, "reference", arena)),
+		.topic = str_from_c(c->session->reference_topic),
 		.key = key,
 		.subject = key,
 		.time_ms = letter_now_ms(),

@@ -15,28 +15,16 @@
 /* A company may decide to keep a window's pay, so the warning must end by itself. */
 #define CHECKED_WINDOW_MONTHS 3
 
-struct difference {
-	struct str id;
-	int64_t amount_minor;
-};
-
-static void add_difference(struct id_map *differences, struct str id, int64_t amount_minor)
-{
-	struct difference *sum = id_map_get(differences, arena_str(differences->arena, id));
-
-	sum->amount_minor += amount_minor;
-}
-
 /* ---- targets and employment -------------------------------------------------- */
 
 static void on_repriced(void *self, const struct preview_posting *posting)
 {
-	add_difference(self, posting->payee_id, posting->amount_minor);
+	id_sum_add(self, posting->payee_id, posting->amount_minor);
 }
 
 static void report_windows(struct closing *c, const struct id_map *by_payee, struct str since)
 {
-	const struct difference *payees = by_payee->items;
+	const struct id_sum *payees = by_payee->items;
 
 	for (unsigned i = 0; i < by_payee->count; i++)
 		if (payees[i].amount_minor)
@@ -49,7 +37,7 @@ static void report_windows(struct closing *c, const struct id_map *by_payee, str
 
 static struct rc check_windows(struct closing *c)
 {
-	struct id_map by_payee = ID_MAP(struct difference, c->session->memory);
+	struct id_map by_payee = ID_MAP(struct id_sum, c->session->memory);
 	struct preview_options settings = { .store = c->snapshot->store,
 		                            .workers = { { .worker = &commissions_worker } },
 		                            .observer = { .self = &by_payee,
@@ -57,8 +45,7 @@ static struct rc check_windows(struct closing *c)
 	struct order_filter filter = { .until_ms = c->month_start_ms };
 	struct repricings windows = { 0 };
 	int32_t day = c->first_day;
-	struct preview *preview;
-	struct rc rc;
+	SCOPED_PREVIEW(preview);
 
 	for (unsigned i = 0; i < CHECKED_WINDOW_MONTHS; i++)
 		if (snapshot_closed_month(c->snapshot, period_first_day(PERIOD_MONTH, day - 1)))
@@ -73,11 +60,10 @@ static struct rc check_windows(struct closing *c)
 	preview = preview_new(&settings);
 	for (unsigned i = 0; i < windows.count; i++)
 		preview_add_entry(preview, &commissions_worker, &reprice_type, &windows.items[i]);
-	rc = preview_run(preview);
-	preview_free(preview);
-	if (rc_ok(rc)) /* The earliest month is listed last. */
-		report_windows(c, &by_payee, windows.items[windows.count - 1].period);
-	return rc;
+	TRY(preview_run(preview));
+	/* The earliest month is listed last. */
+	report_windows(c, &by_payee, windows.items[windows.count - 1].period);
+	return OK;
 }
 
 /* ---- prizes and pools -------------------------------------------------------- */
@@ -140,9 +126,9 @@ static struct rc compare_pools(const struct award_check *k, const struct str_lis
 static void add_prizes(struct id_map *by_entrant, const struct contest *contest, int sign)
 {
 	for (uint32_t i = 0; contest && i < contest->ranks.count; i++)
-		add_difference(by_entrant, contest->ranks.items[i].id,
-		               sign * (contest->ranks.items[i].prize_minor +
-		                       contest->ranks.items[i].withheld_minor));
+		id_sum_add(by_entrant, contest->ranks.items[i].id,
+		           sign * (contest->ranks.items[i].prize_minor +
+		                   contest->ranks.items[i].withheld_minor));
 }
 
 static struct rc compare_prizes(const struct award_check *k, struct str contest_id,
@@ -151,9 +137,9 @@ static struct rc compare_prizes(const struct award_check *k, struct str contest_
 	struct closing *c = k->closing;
 	const struct contest_defined *defined = contest_of(&k->reference, contest_id, ending);
 	struct query q = session_query(c->session);
-	struct id_map by_entrant = ID_MAP(struct difference, q.arena);
+	struct id_map by_entrant = ID_MAP(struct id_sum, q.arena);
 	struct str period = period_str(&ending->period), kind;
-	const struct difference *entrants;
+	const struct id_sum *entrants;
 	const struct contest *paid;
 
 	if (!defined)
@@ -164,7 +150,7 @@ static struct rc compare_prizes(const struct award_check *k, struct str contest_
 	add_prizes(&by_entrant, new_result(k, &contest_entity, contest_id, period), 1);
 	kind = str_eq_c(defined->entrants, "teams") ? STR("team") : STR("payee");
 	entrants = by_entrant.items;
-	FOR_EACH_N (const struct difference, entrant, entrants, by_entrant.count)
+	FOR_EACH_N (const struct id_sum, entrant, entrants, by_entrant.count)
 		if (entrant->amount_minor && !is_settled(k, contest_id, period, kind, entrant->id))
 			ADD_ISSUE(c, CLOSE_CHANGED_AWARD, entrant->id, entrant->amount_minor,
 			          "is not posted for %s, whose place in contest %.*s of %.*s "

@@ -11,28 +11,16 @@
 
 #define KEYS_PER_READ 1000
 
-struct sum {
-	struct str id;
-	int64_t amount_minor;
-};
-
 struct first_close {
 	struct closing *closing;
 	struct id_map earlier, later; /* Their items are IDs of the form "<payee_id>:<month>". */
 	struct id_map skipped_by_month, corrections_by_payee;
-	struct arena scratch;
+	struct arena *scratch;
 };
 
 static struct str month_of(struct str id)
 {
 	return str_from(id, pay_entity.owner(id).len + 1);
-}
-
-static void add_to(struct id_map *sums, struct str id, int64_t amount_minor)
-{
-	struct sum *sum = id_map_get(sums, id);
-
-	sum->amount_minor += amount_minor;
 }
 
 static struct rc collect_key(void *self, struct str name)
@@ -42,13 +30,13 @@ static struct rc collect_key(void *self, struct str name)
 	int order = pay_entity.owner(id).len ? str_cmp(month_of(id), f->closing->month) : 0;
 
 	if (order != 0)
-		id_map_get(order < 0 ? &f->earlier : &f->later, arena_str(f->earlier.arena, id));
+		id_map_intern(order < 0 ? &f->earlier : &f->later, id);
 	return OK;
 }
 
 static struct rc add_skipped(struct first_close *f, const struct str *ids, unsigned count)
 {
-	struct query q = query_on(f->closing->session->reader, &f->scratch);
+	struct query q = query_on(f->closing->session->reader, f->scratch);
 	const struct pay *pay[KEYS_PER_READ];
 
 	for (unsigned i = 0; i < count; i++)
@@ -56,7 +44,7 @@ static struct rc add_skipped(struct first_close *f, const struct str *ids, unsig
 		                      KEY(KEY_PAY, pay_entity.owner(ids[i]), month_of(ids[i])));
 	TRY(query_run(&q));
 	for (unsigned i = 0; i < count; i++)
-		add_to(&f->skipped_by_month, month_of(ids[i]), pay[i]->payable_minor);
+		id_sum_add(&f->skipped_by_month, month_of(ids[i]), pay[i]->payable_minor);
 	return OK;
 }
 
@@ -64,17 +52,17 @@ static struct rc add_skipped(struct first_close *f, const struct str *ids, unsig
 static struct rc add_corrected_lines(struct first_close *f, struct str id)
 {
 	const struct closing *c = f->closing;
-	struct query q = query_on(c->session->reader, &f->scratch);
+	struct query q = query_on(c->session->reader, f->scratch);
 	struct str payee_id = pay_entity.owner(id);
 	const struct redis_answer *lines = query_hash(&q, KEY(KEY_LINES, payee_id, month_of(id)));
 	struct line line;
 
 	TRY(query_run(&q));
 	for (unsigned i = 1; i < lines->count; i += 2)
-		if (data_decode(&line_type, lines->items[i].text, &line, &f->scratch) &&
+		if (data_decode(&line_type, lines->items[i].text, &line, f->scratch) &&
 		    line.earned_period.ptr && str_cmp(line.earned_period, c->month) <= 0 &&
 		    line.time_ms < c->month_end_ms)
-			add_to(&f->corrections_by_payee, payee_id, line.amount_minor);
+			id_sum_add(&f->corrections_by_payee, payee_id, line.amount_minor);
 	return OK;
 }
 
@@ -88,7 +76,7 @@ static bool includes_earnings_until(const struct totals *totals, struct str mont
 
 static struct rc add_corrections(struct first_close *f, const struct str *ids, unsigned count)
 {
-	struct query q = query_on(f->closing->session->reader, &f->scratch);
+	struct query q = query_on(f->closing->session->reader, f->scratch);
 	const struct totals *totals[KEYS_PER_READ];
 
 	for (unsigned i = 0; i < count; i++)
@@ -107,7 +95,7 @@ static struct rc in_batches(struct first_close *f, const struct id_map *ids,
 	for (unsigned done = 0; done < ids->count; done += KEYS_PER_READ) {
 		unsigned left = ids->count - done;
 
-		arena_clear(&f->scratch);
+		arena_clear(f->scratch);
 		TRY(add(f, (const struct str *)ids->items + done, MIN(left, KEYS_PER_READ)));
 	}
 	return OK;
@@ -126,9 +114,8 @@ static struct rc add_month_awards(struct first_close *f, int32_t first_day)
 	struct rc rc = close_preview_run(&request, &preview);
 
 	for (unsigned i = 0; rc_ok(rc) && i < preview.bonus_count; i++)
-		add_to(&f->skipped_by_month,
-		       arena_str(c->session->memory, preview.bonuses[i].posted_period),
-		       preview.bonuses[i].amount_minor);
+		id_sum_add(&f->skipped_by_month, preview.bonuses[i].posted_period,
+		           preview.bonuses[i].amount_minor);
 	close_preview_release(&preview);
 	return rc;
 }
@@ -138,7 +125,7 @@ static struct rc add_month_awards(struct first_close *f, int32_t first_day)
 static struct rc add_skipped_awards(struct first_close *f)
 {
 	const struct closing *c = f->closing;
-	const struct sum *months = f->skipped_by_month.items;
+	const struct id_sum *months = f->skipped_by_month.items;
 	int32_t from = period_first_day(PERIOD_MONTH, c->first_day - 365), day;
 	bool started = false;
 
@@ -164,8 +151,8 @@ static struct rc add_skipped_awards(struct first_close *f)
 
 static void report(const struct first_close *f)
 {
-	const struct sum *months = f->skipped_by_month.items,
-			 *payees = f->corrections_by_payee.items;
+	const struct id_sum *months = f->skipped_by_month.items,
+			    *payees = f->corrections_by_payee.items;
 	struct closing *c = f->closing;
 
 	for (unsigned i = 0; i < f->skipped_by_month.count; i++)
@@ -182,38 +169,29 @@ static void report(const struct first_close *f)
 			          closing_label(c, STR("payee"), payees[i].id), STR_ARG(c->month));
 }
 
-/* Nothing records the first month with pay, so the keys are scanned. */
-static struct rc check(struct first_close *f)
-{
-	struct session *session = f->closing->session;
-	struct query q = session_query(session);
-
-	TRY(shards_check(&q, &commissions_worker, ALL_SHARDS));
-	TRY(redis_admin_scan_names(session->redis, pay_entity.prefix, collect_key, f));
-	TRY(in_batches(f, &f->earlier, add_skipped));
-	/* After the close, late events are also posted in a later month, and rightly so. */
-	if (!f->closing->result->closed) {
-		TRY(in_batches(f, &f->later, add_corrections));
-		TRY(add_skipped_awards(f));
-	}
-	report(f);
-	return OK;
-}
-
 struct rc closing_check_first(struct closing *c)
 {
 	struct arena *memory = c->session->memory;
+	struct query q = session_query(c->session);
+	SCOPED_ARENA(scratch, 65536);
 	struct first_close f = { .closing = c,
+		                 .scratch = &scratch,
 		                 .earlier = ID_MAP(struct str, memory),
 		                 .later = ID_MAP(struct str, memory),
-		                 .skipped_by_month = ID_MAP(struct sum, memory),
-		                 .corrections_by_payee = ID_MAP(struct sum, memory) };
-	struct rc rc;
+		                 .skipped_by_month = ID_MAP(struct id_sum, memory),
+		                 .corrections_by_payee = ID_MAP(struct id_sum, memory) };
 
 	if (!c->is_first)
 		return OK;
-	arena_init(&f.scratch, 65536);
-	rc = check(&f);
-	arena_release(&f.scratch);
-	return rc;
+	TRY(shards_check(&q, &commissions_worker, ALL_SHARDS));
+	/* Nothing records the first month with pay, so the keys are scanned. */
+	TRY(redis_admin_scan_names(c->session->redis, pay_entity.prefix, collect_key, &f));
+	TRY(in_batches(&f, &f.earlier, add_skipped));
+	/* After the close, late events are also posted in a later month, and rightly so. */
+	if (!c->result->closed) {
+		TRY(in_batches(&f, &f.later, add_corrections));
+		TRY(add_skipped_awards(&f));
+	}
+	report(&f);
+	return OK;
 }

@@ -114,8 +114,7 @@ static void compare_payout(struct closing *c, const struct statement_issued *sta
 
 	for (unsigned i = 0; i < COMPARED_MONTHS; i++) {
 		count += query_found(earlier[i]);
-		if (GROSS_MINOR(earlier[i]) > highest_minor)
-			highest_minor = GROSS_MINOR(earlier[i]);
+		highest_minor = money_max(highest_minor, GROSS_MINOR(earlier[i]));
 	}
 	FOR_EACH (const struct statement_issued_line, line, statement->lines)
 		if (line->amount_minor > 0 && unusual_percent(compared_minor, highest_minor) &&
@@ -304,35 +303,29 @@ static void check_contests(struct closing *c)
 		          STR_ARG(ids[i]));
 }
 
-static struct rc check_all(struct closing *c, struct query *q)
+struct rc closing_check_results(struct closing *c)
 {
 	const struct close_participants *all = &c->preview.participants;
 	bool has_history = c->snapshot->closed_count >= MIN_EARLIER_STATEMENTS;
-
-	preview_each_entity(c->preview.workers, &commissions_worker, check_attainment, c);
-	for (uint32_t i = 0; i < all->teams.count; i++)
-		check_pool_attainment(c, all->teams.items[i]);
-	for (unsigned i = 0; has_history && i < c->preview.statement_count; i += PAYEES_PER_READ) {
-		arena_clear(q->arena);
-		TRY(check_payouts(c, i, q));
-	}
-	for (uint32_t i = 0; i < all->payees.count; i++) {
-		if (!has_left(c, all->payees.items[i]))
-			continue;
-		arena_clear(q->arena);
-		TRY(check_debt(c, all->payees.items[i], q));
-		TRY(check_guarantees(c, all->payees.items[i], q));
-	}
-	check_contests(c);
-	return check_rules(c, q);
-}
-
-struct rc closing_check_results(struct closing *c)
-{
 	SCOPED_ARENA(scratch, 65536);
 	struct query q = query_on(c->session->reader, &scratch);
 
 	if (c->first_day < reference_payable_day(&c->snapshot->reference))
 		return OK;
-	return check_all(c, &q);
+	preview_each_entity(c->preview.workers, &commissions_worker, check_attainment, c);
+	for (uint32_t i = 0; i < all->teams.count; i++)
+		check_pool_attainment(c, all->teams.items[i]);
+	for (unsigned i = 0; has_history && i < c->preview.statement_count; i += PAYEES_PER_READ) {
+		arena_clear(&scratch);
+		TRY(check_payouts(c, i, &q));
+	}
+	for (uint32_t i = 0; i < all->payees.count; i++) {
+		if (!has_left(c, all->payees.items[i]))
+			continue;
+		arena_clear(&scratch);
+		TRY(check_debt(c, all->payees.items[i], &q));
+		TRY(check_guarantees(c, all->payees.items[i], &q));
+	}
+	check_contests(c);
+	return check_rules(c, &q);
 }

@@ -11,7 +11,6 @@
 #include "services/lib/admin/close/closing.h"
 #include "services/lib/admin/orders/stored_state.h"
 #include "services/lib/admin/recalculate/recalculate.h"
-#include "services/lib/pay/explanation/breakdown.h"
 #include "services/lib/pay/overpayment_notes.h"
 #include "services/lib/pay/preview/recount.h"
 #include "services/orders/crediting.h"
@@ -48,16 +47,11 @@ struct order_checks {
 	struct currency_sales domestic_sales;
 	struct order_group without_seller;
 	int64_t first_outdated_ms;
-	bool outdated_managers, pays_partners;
+	bool outdated_managers, pays_partners, pays_per_item;
 	struct arena scratch;
 };
 
 /* ---- groups of orders -------------------------------------------------------- */
-
-static struct order_group *group_of(struct id_map *groups, struct str id)
-{
-	return id_map_intern(groups, id);
-}
 
 static void group_add(const struct order_checks *k, struct order_group *group, struct str order_id,
                       int64_t amount_minor)
@@ -96,8 +90,7 @@ static void on_recalculated_pay(void *self, const struct preview_posting *postin
 
 	if (str_cmp(posting->earned_period, month) <= 0 &&
 	    str_cmp(posting->posted_period, month) >= 0)
-		group_of(&k->outdated_by_payee, posting->payee_id)->amount_minor +=
-			posting->amount_minor;
+		id_sum_add(&k->outdated_by_payee, posting->payee_id, posting->amount_minor);
 }
 
 static bool on_signed_entry(void *self, int64_t tag, const struct output *output, const void *entry)
@@ -107,16 +100,17 @@ static bool on_signed_entry(void *self, int64_t tag, const struct output *output
 
 	(void)tag;
 	if (output == &orders_credits)
-		group_add(k, group_of(&k->unsigned_by_payee, credit->payee_id), credit->order_id,
-		          0);
+		group_add(k, id_map_intern(&k->unsigned_by_payee, credit->payee_id),
+		          credit->order_id, 0);
 	return true;
 }
 
 static void on_signed_pay(void *self, const struct preview_posting *posting)
 {
 	struct order_checks *k = self;
+	struct order_group *group = id_map_intern(&k->unsigned_by_payee, posting->payee_id);
 
-	group_of(&k->unsigned_by_payee, posting->payee_id)->amount_minor += posting->amount_minor;
+	group->amount_minor += posting->amount_minor;
 }
 
 static void sign(struct order_checks *k, const struct order *order)
@@ -247,29 +241,15 @@ static void add_order_warnings(struct order_checks *k, const struct order *order
 		          w->message, w->subject.ptr ? ": " : "", STR_ARG(w->subject));
 }
 
-static bool any_plan_pays_per_item(const struct reference_snapshot *snapshot)
+static void note_plans(struct order_checks *k, const struct reference_snapshot *snapshot)
 {
-	for (unsigned i = 0; i < snapshot->plan_count; i++) {
-		const struct plan_defined *plan = reference_plan(
-			&snapshot->reference, snapshot->plans[i].id, snapshot->plans[i].version);
+	FOR_EACH_N (const struct snapshot_plan, version, snapshot->plans, snapshot->plan_count) {
+		const struct plan_defined *plan =
+			reference_plan(&snapshot->reference, version->id, version->version);
 
-		for (uint32_t n = 0; plan && n < plan->components.count; n++)
-			if (str_eq_c(plan->components.items[n].on, "units"))
-				return true;
+		k->pays_per_item |= plan && FIND_BY(plan->components, on, STR("units"));
+		k->pays_partners |= plan && str_eq(plan->whom, STR("partners"));
 	}
-	return false;
-}
-
-static bool any_plan_pays_partners(const struct reference_snapshot *snapshot)
-{
-	for (unsigned i = 0; i < snapshot->plan_count; i++) {
-		const struct plan_defined *plan = reference_plan(
-			&snapshot->reference, snapshot->plans[i].id, snapshot->plans[i].version);
-
-		if (plan && str_eq(plan->whom, STR("partners")))
-			return true;
-	}
-	return false;
 }
 
 /* Workers accept any partner ID, so a misspelled ID earns nothing and causes no rejection. */
@@ -281,7 +261,7 @@ static void check_partner(struct order_checks *k, const struct order *order)
 	    reference_knows_partner(&k->closing->snapshot->reference, order->partner_id))
 		return;
 	amount_minor = order_convert(order, order->amount_minor);
-	group_add(k, group_of(&k->unknown_partners, order->partner_id), order->order_id,
+	group_add(k, id_map_intern(&k->unknown_partners, order->partner_id), order->order_id,
 	          order->credit_note ? -amount_minor : amount_minor);
 }
 
@@ -345,13 +325,13 @@ static void check_order(void *self, const struct recalculated_order *examined)
 	if (amount_minor > 0)
 		add_currency_sale(k, order, amount_minor);
 	if (examined->terms == TERMS_UNRATED)
-		group_add(k, group_of(&k->ineligible_by_payee, examined->payee_id), order->order_id,
-		          amount_minor);
+		group_add(k, id_map_intern(&k->ineligible_by_payee, examined->payee_id),
+		          order->order_id, amount_minor);
 	if (!order->splits.count && !order->partner)
 		group_add(k, &k->without_seller, order->order_id, amount_minor);
 	if (has_old_rate(&k->closing->snapshot->reference, order))
-		group_add(k, group_of(&k->old_rates_by_currency, order->currency), order->order_id,
-		          amount_minor);
+		group_add(k, id_map_intern(&k->old_rates_by_currency, order->currency),
+		          order->order_id, amount_minor);
 	if (k->signing && !order->has_signed_ms && order->created_ms < k->closing->month_end_ms)
 		sign(k, order);
 }
@@ -360,7 +340,7 @@ static void check_order(void *self, const struct recalculated_order *examined)
 
 static void report_outdated(const struct order_checks *k)
 {
-	const struct order_group *payees = k->outdated_by_payee.items;
+	const struct id_sum *payees = k->outdated_by_payee.items;
 	struct closing *c = k->closing;
 	const struct zone *zone = reference_zone(&c->snapshot->reference, k->first_outdated_ms);
 	char since[10];
@@ -431,18 +411,16 @@ static void report(struct order_checks *k)
 
 struct rc closing_check_orders(struct closing *c)
 {
-	const struct id_map no_groups = ID_MAP(struct order_group, c->session->memory);
+	struct arena *memory = c->session->memory;
+	const struct id_map no_groups = ID_MAP(struct order_group, memory);
 	struct order_checks k = { .closing = c,
-		                  .outdated_by_payee = no_groups,
+		                  .outdated_by_payee = ID_MAP(struct id_sum, memory),
 		                  .unsigned_by_payee = no_groups,
 		                  .old_rates_by_currency = no_groups,
 		                  .ineligible_by_payee = no_groups,
 		                  .unknown_partners = no_groups,
-		                  .pays_partners = any_plan_pays_partners(c->snapshot),
-		                  .foreign_sales =
-		                          ID_MAP(struct currency_sales, c->session->memory),
-		                  .overpayment_notes =
-		                          ID_MAP(struct overpayment_note, c->session->memory),
+		                  .foreign_sales = ID_MAP(struct currency_sales, memory),
+		                  .overpayment_notes = ID_MAP(struct overpayment_note, memory),
 		                  .first_outdated_ms = c->month_end_ms };
 	struct preview_options settings = {
 		.store = c->snapshot->store,
@@ -459,9 +437,10 @@ struct rc closing_check_orders(struct closing *c)
 		                     .archived_since_ms = c->month_start_ms };
 	struct rc rc;
 
-	c->credited_payees = ID_MAP(struct str, c->session->memory);
+	c->credited_payees = ID_MAP(struct str, memory);
+	note_plans(&k, c->snapshot);
 	write_offs_start(c);
-	c->facts = absent_facts_of(&c->snapshot->reference, c->session->memory);
+	c->facts = absent_facts_of(&c->snapshot->reference, memory);
 	TRY(stored_state_use(c->session, &settings));
 	TRY(closing_checked_until(c, settings.workers[0].logic_version, &range.from_ms));
 	range.from_ms = MIN(range.from_ms, c->month_start_ms);
@@ -469,7 +448,7 @@ struct rc closing_check_orders(struct closing *c)
 	recalculation.commissions = preview_new(&settings);
 	settings.observer.entry = on_signed_entry;
 	settings.observer.posted = on_signed_pay;
-	if (any_plan_pays_per_item(c->snapshot))
+	if (k.pays_per_item)
 		k.signing = preview_new(&settings);
 	rc = recalculate_in_memory(c->session, recalculation, range);
 	if (rc_ok(rc) && k.signing)

@@ -4,7 +4,6 @@
 #include <ctype.h>
 
 #include "common/base/failpoint.h"
-#include "common/host/connection.h"
 #include "services/commissions/advance.h"
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/logic.h"
@@ -57,23 +56,20 @@ static struct rc check_open_months(const struct running *r)
 {
 	const struct reference_snapshot *snapshot = r->session->snapshot;
 	const struct month_closure *latest;
-	struct period_name month;
 
 	if (r->open_day == INT32_MIN)
 		return rc_fail(RC_REFUSED,
 		               "a pay run needs a closed month: set the company's payable_from to "
 		               "the first month to pay, and close the month before it");
 	latest = snapshot_closed_month(snapshot, period_first_day(PERIOD_MONTH, r->open_day - 1));
-	month = period_of(PERIOD_MONTH, r->open_day - 1);
 	if (latest && latest->statements < 0)
 		return rc_fail(RC_REFUSED,
-		               "the previous close did not finish: run tallyctl period close %.*s",
-		               STR_ARG(period_str(&month)));
-	month = period_of(PERIOD_MONTH, r->open_day);
+		               "the previous close did not finish: run tallyctl period close %s",
+		               period_of(PERIOD_MONTH, r->open_day - 1).text);
 	if (period_end(PERIOD_MONTH, r->open_day) < r->current_day)
 		return rc_fail(RC_REFUSED,
-		               "a pay run covers at most two open months: close %.*s first",
-		               STR_ARG(period_str(&month)));
+		               "a pay run covers at most two open months: close %s first",
+		               period_of(PERIOD_MONTH, r->open_day).text);
 	return OK;
 }
 
@@ -247,9 +243,7 @@ struct rc pay_run(struct session *session, const struct pay_run_request *request
 	if (!out->paid_before && !request->preview) {
 		/* A close or run that starts later fences this one, whose amounts it would outdate. */
 		TRY(session_lock(session, "period", TRANSACTION_MS));
-		TRY(snapshot_update(session->cluster,
-		                    connection_topic(session->config, "reference", session->memory),
-		                    session->snapshot));
+		TRY(snapshot_update(session->cluster, session->reference_topic, session->snapshot));
 		TRY(find_run(&r));
 	}
 	if (out->paid_before) {

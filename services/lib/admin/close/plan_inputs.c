@@ -79,10 +79,7 @@ static bool is_due_now(struct closing *c, struct str payee_id, const struct tota
 	const struct totals *own =
 		close_preview_entity(&c->preview, &totals_entity, payee_id, c->month);
 
-	for (uint32_t i = 0; own && i < own->posted.count; i++)
-		if (str_eq(own->posted.items[i].component_id, old->component_id))
-			return true;
-	return own == totals;
+	return own == totals || (own && FIND_BY(own->posted, component_id, old->component_id));
 }
 
 /* A total that is split between the windows of an old and a current component. */

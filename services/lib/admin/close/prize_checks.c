@@ -11,8 +11,7 @@ static int64_t lead_of(const struct contest_defined *defined, const struct conte
 {
 	int64_t next = defined->has_threshold ? defined->threshold : 1;
 
-	for (const struct contest_rank *other = contest->ranks.items;
-	     other < contest->ranks.items + contest->ranks.count; other++)
+	FOR_EACH (const struct contest_rank, other, contest->ranks)
 		if (other != own && other->rank >= own->rank)
 			next = money_max(next, other->score);
 	return own->score - next;

@@ -15,6 +15,7 @@
 #include "services/lib/admin/outputs.h"
 #include "services/lib/table/json_text.h"
 #include "services/orders/entries.h"
+#include "services/shared/fold.h"
 #include "services/shared/transfer_id.h"
 
 #define AHEAD_MS (2 * MS_PER_DAY) /* An event arrives at most this long before its date. */
@@ -41,8 +42,8 @@ struct order_origins {
 struct source_search {
 	struct closing *closing;
 	const struct fleet *fleet;
-	struct id_map
-		sources; /* The items are struct ledger_row. The first is the unknown source. */
+	/* The items are struct ledger_row. The first is the unknown source. */
+	struct id_map sources;
 	struct id_map latest; /* The items are struct latest_record. */
 	int32_t partition;
 	struct id_map orders; /* These are the orders of the current partition. */
@@ -56,7 +57,7 @@ static unsigned source_index(struct source_search *s, struct str name)
 	if (!row && s->sources.count > MAX_SOURCES)
 		return 0;
 	if (!row)
-		row = id_map_get(&s->sources, arena_str(s->sources.arena, name));
+		row = id_map_intern(&s->sources, name);
 	return (unsigned)(row - (const struct ledger_row *)s->sources.items);
 }
 
@@ -97,8 +98,7 @@ static bool can_count(const struct closing *c, const struct event *event, yyjson
 static void note_date(struct source_search *s, const struct event *event)
 {
 	struct latest_record *latest = id_map_find(&s->latest, event->source);
-	int32_t day = zone_day(reference_zone(&s->closing->snapshot->reference, event->time_ms),
-	                       event->time_ms);
+	int32_t day = business_day(&s->closing->snapshot->reference, event->time_ms);
 
 	if (!str_eq_c(event->type, "order.created") &&
 	    !str_eq_c(event->type, "credit_note.issued") &&
@@ -106,7 +106,7 @@ static void note_date(struct source_search *s, const struct event *event)
 	    !str_eq_c(event->type, "payment.refunded"))
 		return;
 	if (!latest && s->latest.count < MAX_SOURCES)
-		latest = id_map_get(&s->latest, arena_str(s->latest.arena, event->source));
+		latest = id_map_intern(&s->latest, event->source);
 	if (latest && day > latest->day)
 		latest->day = day;
 }
@@ -150,9 +150,7 @@ static void note_event(void *self, const struct message *message)
 	/* The worker forwards an event in the wrong partition, so its copy is counted instead. */
 	if (!id.len || entity_partition(orders_entity(), id, s->fleet->partitions) != s->partition)
 		return;
-	order = id_map_find(&s->orders, id);
-	if (!order)
-		order = id_map_get(&s->orders, arena_str(&s->partition_memory, id));
+	order = id_map_intern(&s->orders, id);
 	creates = str_eq_c(e.event.type, "order.created") ||
 	          str_eq_c(e.event.type, "credit_note.issued");
 	if (!order->source || (creates && !order->created))
@@ -240,11 +238,9 @@ static struct rc read_partition(struct source_search *s, struct log_span span)
 
 static struct rc read_partitions(struct source_search *s)
 {
-	struct session *session = s->closing->session;
-	struct log_span *spans =
-		arena_alloc(session->memory, (size_t)s->fleet->partitions * sizeof(*spans));
+	struct log_span *spans;
 
-	TRY(kafka_cluster_spans(session->cluster, s->fleet->topic, s->fleet->partitions, spans));
+	TRY(session_spans(s->closing->session, s->fleet, &spans));
 	for (s->partition = 0; s->partition < s->fleet->partitions; s->partition++)
 		TRY(read_partition(s, spans[s->partition]));
 	return OK;

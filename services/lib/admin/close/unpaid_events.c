@@ -12,7 +12,6 @@
 struct scan {
 	struct closing *closing;
 	const struct worker *worker;
-	struct arena scratch; /* It is cleared for each event or order. */
 };
 
 /* Visits are the only lead events that a plan can pay for. */
@@ -55,7 +54,7 @@ static const int64_t *counted_time(const struct order *order, struct str type, y
 /* A payment or refund that reused an event ID may have been sent again under a new ID. If so,
  * this sets `time_ms_out` to a value in the scratch arena. */
 static struct rc find_resent(struct scan *scan, const struct envelope *envelope,
-                             const int64_t **time_ms_out)
+                             struct arena *scratch, const int64_t **time_ms_out)
 {
 	struct str order_id = json_text_at(envelope->data, "order_id"), document;
 	struct order order;
@@ -63,16 +62,16 @@ static struct rc find_resent(struct scan *scan, const struct envelope *envelope,
 	if (!order_id.len || !str_starts(envelope->event.type, STR("payment.")))
 		return OK;
 	TRY(orders_read(scan->closing->session, closing_fleet(scan->closing, "orders"), &order_id,
-	                1, NULL, &scan->scratch, &document));
-	if (document.ptr && data_decode(&order_type, document, &order, &scan->scratch))
+	                1, NULL, scratch, &document));
+	if (document.ptr && data_decode(&order_type, document, &order, scratch))
 		*time_ms_out = counted_time(&order, envelope->event.type, envelope->data);
 	return OK;
 }
 
-static struct rc add_rejected(void *self, struct dlq_entry *entry, const struct dead_letter *letter)
+static struct rc add_rejected(void *self, const struct dlq_record *record)
 {
 	struct scan *scan = self;
-	struct message message = dead_letter_original(letter);
+	const struct dead_letter *letter = record->letter;
 	struct arena *arena = scan->closing->session->memory;
 	/* The order already has a payment or refund with this ID and amount. */
 	bool counted = letter->reason == REASON_PAYMENT_CONFLICT && str_eq_c(letter->path, "/time");
@@ -80,20 +79,17 @@ static struct rc add_rejected(void *self, struct dlq_entry *entry, const struct 
 	yyjson_val *data = NULL, *amount;
 	struct close_issue *issue;
 	struct envelope envelope;
-	struct fault fault;
 	struct str key;
 
-	arena_clear(&scan->scratch);
-	if (entry->corrected)
+	if (record->entry->corrected)
 		return OK;
-	if (envelope_decode_lenient(&message, letter->topic, letter->partition, &scan->scratch,
-	                            &envelope, &fault)) {
+	if (dead_letter_decode(letter, record->scratch, &envelope)) {
 		const int64_t *resent_ms = NULL;
 
 		if (!affects_pay(scan, &envelope.event))
 			return OK;
 		if (letter->reason == REASON_ID_CONFLICT)
-			TRY(find_resent(scan, &envelope, &resent_ms));
+			TRY(find_resent(scan, &envelope, record->scratch, &resent_ms));
 		if (resent_ms && *resent_ms == envelope.event.time_ms)
 			return OK;
 		counted = counted || resent_ms;
@@ -102,7 +98,7 @@ static struct rc add_rejected(void *self, struct dlq_entry *entry, const struct 
 	}
 	/* A message key can contain any bytes. */
 	key = visible_text(str_of(letter->key.ptr, MIN(letter->key.len, MAX_KEY_BYTES)),
-	                   VISIBLE_LINE, &scan->scratch);
+	                   VISIBLE_LINE, record->scratch);
 	amount = yyjson_obj_get(data, "amount");
 	issue = closing_add_issue(scan->closing,
 	                          counted ? CLOSE_REPEATED_PAYMENT : CLOSE_REJECTED_EVENT, key,
@@ -123,31 +119,26 @@ static struct rc add_rejected(void *self, struct dlq_entry *entry, const struct 
 	return OK;
 }
 
-static struct rc find_rejected(struct scan *scan, const struct fleet *fleet)
+static bool is_open(const struct dlq_entry *entry)
 {
-	struct dlq_filter all = dlq_filter_all();
-	struct dlq dlq;
-	struct rc rc;
-
-	scan->worker = fleet->worker;
-	dlq_init(&dlq, scan->closing->session, fleet);
-	rc = dlq_read(&dlq, &all, true);
-	for (int32_t p = 0; p < fleet->partitions && rc_ok(rc); p++)
-		FOR_EACH_N (struct dlq_entry, entry, dlq.partitions[p].entries,
-		            dlq.partitions[p].count)
-			entry->chosen = entry->ours && !entry->redriven;
-	if (rc_ok(rc))
-		rc = dlq_mark_chosen(&dlq, false);
-	for (int32_t p = 0; p < fleet->partitions && rc_ok(rc); p++)
-		rc = dlq_visit(&dlq, p, add_rejected, scan);
-	dlq_release(&dlq);
-	return rc;
+	return entry->ours && !entry->redriven;
 }
 
-static struct rc add_waiting(struct scan *scan, struct str order_id)
+static struct rc find_rejected(struct closing *c, const struct fleet *fleet)
 {
-	struct closing *c = scan->closing;
-	struct query query = query_on(session_query(c->session).reader, &scan->scratch);
+	struct dlq_filter all = dlq_filter_all();
+	SCOPED_DLQ(dlq, c->session, fleet);
+
+	TRY(dlq_read(&dlq, &all, true));
+	dlq_choose(&dlq, is_open);
+	TRY(dlq_mark_chosen(&dlq, false));
+	return dlq_visit_all(&dlq, add_rejected, &(struct scan){ c, fleet->worker });
+}
+
+static struct rc add_waiting(struct closing *c, struct str order_id)
+{
+	SCOPED_ARENA(scratch, 65536);
+	struct query query = query_on(c->session->reader, &scratch);
 	const struct order *order = QUERY_RECORD(&query, order, KEY(KEY_ORDER, order_id));
 
 	TRY(query_run(&query));
@@ -165,14 +156,13 @@ static struct rc add_waiting(struct scan *scan, struct str order_id)
 		                                        ? "order.created"
 		                                        : "the payment that it names");
 	}
-	arena_clear(&scan->scratch);
 	return OK;
 }
 
 /* An order has a timer for as long as it has waiting events. */
-static struct rc find_waiting(struct scan *scan, const struct fleet *orders)
+static struct rc find_waiting(struct closing *c, const struct fleet *orders)
 {
-	struct session *session = scan->closing->session;
+	struct session *session = c->session;
 
 	for (int32_t p = 0; orders && p < orders->partitions; p++) {
 		struct key_spec key =
@@ -183,21 +173,16 @@ static struct rc find_waiting(struct scan *scan, const struct fleet *orders)
 		                      session->memory, &timers));
 		for (unsigned i = 0; i < timers.count; i += 2)
 			if (str_starts(timers.items[i], STR("order/")))
-				TRY(add_waiting(scan, str_from(timers.items[i], strlen("order/"))));
+				TRY(add_waiting(c, str_from(timers.items[i], strlen("order/"))));
 	}
 	return OK;
 }
 
 struct rc closing_find_unpaid_events(struct closing *c)
 {
-	struct scan scan = { .closing = c };
-	struct rc rc;
-
-	arena_init(&scan.scratch, 65536);
-	rc = find_waiting(&scan, closing_fleet(c, "orders"));
-	for (unsigned i = 0; i < c->fleet_count && rc_ok(rc); i++)
+	TRY(find_waiting(c, closing_fleet(c, "orders")));
+	for (unsigned i = 0; i < c->fleet_count; i++)
 		if (strstr("orders leads commissions", c->fleets[i].worker->name))
-			rc = find_rejected(&scan, &c->fleets[i]);
-	arena_release(&scan.scratch);
-	return rc;
+			TRY(find_rejected(c, &c->fleets[i]));
+	return OK;
 }

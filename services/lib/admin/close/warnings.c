@@ -6,6 +6,7 @@
 #include "services/lib/admin/actions/adjust.h"
 #include "services/lib/admin/audit/trail.h"
 #include "services/lib/admin/close/closing.h"
+#include "services/lib/pay/preview/recount.h"
 #include "services/lib/pay/statement.h"
 #include "services/lib/query/query.h"
 #include "services/scoreboard/closing.h"
@@ -185,10 +186,8 @@ static struct rc check_incomplete(struct closing *c, struct str key, enum close_
 static bool has_adjustments(const struct close_preview *preview)
 {
 	for (unsigned s = 0; s < preview->statement_count; s++)
-		for (uint32_t i = 0; i < preview->statements[s].lines.count; i++)
-			if (str_eq_c(preview->statements[s].lines.items[i].component_id,
-			             "adjustment"))
-				return true;
+		if (FIND_BY(preview->statements[s].lines, component_id, STR("adjustment")))
+			return true;
 	return false;
 }
 
@@ -201,9 +200,8 @@ static struct rc check_author(struct closing *c, const struct operation_recorded
 	struct query q = session_query(c->session);
 	const struct paid_adjustment *paid;
 
-	if (!id.ptr || id_map_find(seen, key_name(key, q.arena)))
+	if (!id.ptr || !id_set_add(seen, key_name(key, q.arena)))
 		return OK;
-	id_map_get(seen, key_name(key, q.arena));
 	paid = QUERY_RECORD(&q, paid_adjustment, key);
 	TRY(query_run(&q));
 	if (str_eq(paid->posted_period, c->month))

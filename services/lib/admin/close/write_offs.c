@@ -213,41 +213,33 @@ static void report(struct closing *c, const struct excess *excess, int64_t amoun
 }
 
 /* The credits also post the effects of changed targets, so their reversals are measured instead. */
-static struct rc price(struct closing *c, struct preview *preview, int64_t *posted_minor)
-{
-	struct excess *all = id_map_sort(&c->write_offs->excesses, id_map_by_id);
-	unsigned count = c->write_offs->excesses.count;
-
-	for (unsigned i = 0; i < count; i++)
-		preview_add_entry(preview, &commissions_worker, &credit_type, &all[i].credit);
-	TRY(preview_run(preview));
-	for (unsigned i = 0; i < count; i++) {
-		*posted_minor = 0;
-		all[i].credit.parts =
-			credit_parts_reversed(all[i].credit.parts, c->session->memory);
-		preview_add_entry(preview, &commissions_worker, &credit_type, &all[i].credit);
-		TRY(preview_run(preview));
-		report(c, &all[i], *posted_minor);
-	}
-	return OK;
-}
-
 struct rc closing_check_write_offs(struct closing *c)
 {
+	struct id_map *excesses = &c->write_offs->excesses;
 	int64_t posted_minor = 0;
 	struct preview_options settings = { .store = c->snapshot->store,
 		                            .workers = { { .worker = &commissions_worker } },
 		                            .observer = { .self = &posted_minor,
 		                                          .posted = on_posted } };
-	struct preview *preview;
-	struct rc rc;
+	SCOPED_PREVIEW(preview);
+	struct excess *all;
 
 	TRY(add_other_orders(c));
-	if (!c->write_offs->excesses.count)
+	if (!excesses->count)
 		return OK;
 	TRY(stored_state_use(c->session, &settings));
 	preview = preview_new(&settings);
-	rc = price(c, preview, &posted_minor);
-	preview_free(preview);
-	return rc;
+	all = id_map_sort(excesses, id_map_by_id);
+	for (unsigned i = 0; i < excesses->count; i++)
+		preview_add_entry(preview, &commissions_worker, &credit_type, &all[i].credit);
+	TRY(preview_run(preview));
+	for (unsigned i = 0; i < excesses->count; i++) {
+		posted_minor = 0;
+		all[i].credit.parts =
+			credit_parts_reversed(all[i].credit.parts, c->session->memory);
+		preview_add_entry(preview, &commissions_worker, &credit_type, &all[i].credit);
+		TRY(preview_run(preview));
+		report(c, &all[i], posted_minor);
+	}
+	return OK;
 }

@@ -38,13 +38,11 @@ static bool has_sellers(const struct order *order, const struct order_created_sp
 {
 	if (!order || order->splits.count != splits->count)
 		return false;
-	for (uint32_t i = 0; i < splits->count; i++) {
-		uint32_t k = 0;
+	FOR_EACH (const struct order_split, stored, order->splits) {
+		const struct order_created_split *split =
+			FIND_BY(*splits, payee_id, stored->payee_id);
 
-		while (k < splits->count &&
-		       !str_eq(order->splits.items[i].payee_id, splits->items[k].payee_id))
-			k++;
-		if (k == splits->count || order->splits.items[i].weight != splits->items[k].weight)
+		if (!split || split->weight != stored->weight)
 			return false;
 	}
 	return true;

@@ -3,6 +3,7 @@
 
 #include "services/lib/admin/dlq/redrive.h"
 #include "services/lib/admin/letter.h"
+#include "services/lib/admin/orders/stored_state.h"
 #include "services/lib/pay/payout_preview.h"
 
 struct retry {
@@ -17,17 +18,16 @@ static void on_rejected(void *self, const struct preview_rejection *rejection)
 	((struct retry *)self)->result->remaining++;
 }
 
-static struct rc add_to_preview(void *self, struct dlq_entry *entry,
-                                const struct dead_letter *letter)
+static struct rc add_to_preview(void *self, const struct dlq_record *record)
 {
-	struct message message = dead_letter_original(letter);
+	struct message message = dead_letter_original(record->letter);
 	struct retry *r = self;
 
 	message.broker_ms = letter_now_ms();
 	preview_add_message(r->preview, &orders_worker, &message, r->result->correction.changed++);
-	digest_add_number(&r->result->correction.digest, letter->partition);
-	digest_add_number(&r->result->correction.digest, entry->offset);
-	r->latest_ms = MAX(r->latest_ms, entry->time_ms);
+	digest_add_number(&r->result->correction.digest, record->letter->partition);
+	digest_add_number(&r->result->correction.digest, record->entry->offset);
+	r->latest_ms = MAX(r->latest_ms, record->entry->time_ms);
 	return OK;
 }
 
@@ -43,45 +43,37 @@ static int64_t count_skipped(const struct redrive_state *state)
 	return count;
 }
 
-static struct rc retry(struct session *session, const struct correction_request *request,
-                       struct retry *r)
+struct rc retry_orders(struct session *session, const struct correction_request *request,
+                       struct retry_result *out)
 {
-	struct correction_result *result = &r->result->correction;
+	struct correction_result *result = &out->correction;
+	struct retry r = { .result = out };
+	struct preview_observer observer = { .self = &r, .rejected = on_rejected };
 	struct redrive_wish redrive = { .filter = dlq_filter_all(),
 		                        .policy = { .max_replays = REPLAYS,
 		                                    .max = RETRY_MAX_EVENTS },
 		                        .dry = true,
 		                        .inspect = add_to_preview };
 	struct redrive_state state;
+	SCOPED_PREVIEW(preview);
 
+	*out = (struct retry_result){ .remaining = 0 };
+	TRY(correction_preview_new(session, request->timeout_ms, observer, &preview));
+	r.preview = preview;
 	redrive.filter.worker = &orders_worker;
-	TRY(redrive_run(session, &redrive, NULL, r, &state));
-	TRY(preview_run(r->preview));
-	r->result->remaining += count_skipped(&state);
-	TRY(payout_preview_run(r->preview, session_query(session), &result->pay));
+	TRY(redrive_run(session, &redrive, NULL, &r, &state));
+	TRY(preview_run(preview));
+	out->remaining += count_skipped(&state);
+	TRY(payout_preview_run(preview, session_query(session), &result->pay));
 	digest_add_pay(&result->digest, &result->pay);
 	if (request->preview || !result->changed)
 		return OK;
 	TRY(digest_check(request->confirmed_digest, result->digest));
 	redrive.dry = false;
 	redrive.inspect = NULL;
-	redrive.filter.until_ms = r->latest_ms + 1;
+	redrive.filter.until_ms = r.latest_ms + 1;
 	TRY(redrive_run(session, &redrive, NULL, NULL, &state));
 	result->changed = state.sent;
 	return rc_within(correction_wait(session, request->timeout_ms),
 	                 "the events were sent, but have not been processed yet");
-}
-
-struct rc retry_orders(struct session *session, const struct correction_request *request,
-                       struct retry_result *out)
-{
-	struct retry r = { .result = out };
-	struct preview_observer observer = { .self = &r, .rejected = on_rejected };
-	struct rc rc;
-
-	*out = (struct retry_result){ .remaining = 0 };
-	TRY(correction_preview_new(session, request->timeout_ms, observer, &r.preview));
-	rc = retry(session, request, &r);
-	preview_free(r.preview);
-	return rc;
 }

@@ -59,13 +59,10 @@ static bool allows_early_dates(struct str type)
 bool cause_remains(const struct dead_letter *letter, const struct reference *ref, int64_t now_ms,
                    struct arena *arena)
 {
-	struct message message = dead_letter_original(letter);
 	struct envelope envelope;
-	struct fault fault;
 	struct str named;
 
-	if (!envelope_decode_lenient(&message, letter->topic, letter->partition, arena, &envelope,
-	                             &fault))
+	if (!dead_letter_decode(letter, arena, &envelope))
 		return false;
 	if (letter->reason == REASON_TIME_OUT_OF_RANGE) {
 		envelope.event.broker_ms = now_ms;
@@ -89,53 +86,32 @@ bool cause_remains(const struct dead_letter *letter, const struct reference *ref
 struct cause_check {
 	struct reference reference;
 	int64_t now_ms;
-	struct arena letter;
 };
 
-static struct rc mark(void *self, struct dlq_entry *entry, const struct dead_letter *letter)
+static struct rc mark(void *self, const struct dlq_record *r)
 {
-	struct cause_check *l = self;
+	const struct cause_check *check = self;
 
-	arena_clear(&l->letter);
-	entry->remains = cause_remains(letter, &l->reference, l->now_ms, &l->letter);
+	r->entry->remains = cause_remains(r->letter, &check->reference, check->now_ms, r->scratch);
 	return OK;
 }
 
-/* Selects the entries whose reason can be checked here. Returns false if there are none. */
-static bool choose(struct dlq *dlq, bool on)
+static bool can_be_checked(const struct dlq_entry *entry)
 {
-	bool any = false;
-
-	for (int32_t p = 0; p < dlq->fleet->partitions; p++)
-		FOR_EACH_N (struct dlq_entry, entry, dlq->partitions[p].entries,
-		            dlq->partitions[p].count) {
-			entry->chosen = on && entry->ours && entry->matches && !entry->redriven &&
-			                (entry->reason == REASON_PAYEE_UNKNOWN ||
-			                 entry->reason == REASON_PLAN_UNKNOWN ||
-			                 entry->reason == REASON_CURRENCY_UNSUPPORTED ||
-			                 entry->reason == REASON_TIME_OUT_OF_RANGE);
-			any = any || entry->chosen;
-		}
-	return any;
+	return entry->ours && entry->matches && !entry->redriven &&
+	       (entry->reason == REASON_PAYEE_UNKNOWN || entry->reason == REASON_PLAN_UNKNOWN ||
+	        entry->reason == REASON_CURRENCY_UNSUPPORTED ||
+	        entry->reason == REASON_TIME_OUT_OF_RANGE);
 }
 
 struct rc dlq_mark_causes(struct dlq *dlq)
 {
-	struct reference_store *store;
-	struct cause_check l = { .now_ms = system_wall_ms() };
-	struct rc rc;
+	struct cause_check check = { .now_ms = system_wall_ms() };
+	SCOPED_STORE(store);
 
-	if (!choose(dlq, true))
+	if (!dlq_choose(dlq, can_be_checked))
 		return OK;
-	store = reference_store_new();
-	arena_init(&l.letter, 65536);
-	rc = reference_read(dlq->session, store);
-	l.reference = (struct reference){ store, reference_store_newest_end(store),
-		                          dlq->fleet->worker->logic_version };
-	for (int32_t p = 0; p < dlq->fleet->partitions && rc_ok(rc); p++)
-		rc = dlq_visit(dlq, p, mark, &l);
-	arena_release(&l.letter);
-	reference_store_free(store);
-	choose(dlq, false);
-	return rc;
+	TRY(reference_read(dlq->session, store));
+	check.reference = newest_reference(store, dlq->fleet->worker->logic_version);
+	return dlq_visit_all(dlq, mark, &check);
 }

@@ -25,28 +25,12 @@ static bool has_identity(const struct order *order, uint64_t identity)
 	return false;
 }
 
-static bool has_payment(const struct order *order, struct str payment_id)
-{
-	for (uint32_t i = 0; i < order->payments.count && payment_id.ptr; i++)
-		if (str_eq(order->payments.items[i].payment_id, payment_id))
-			return true;
-	return false;
-}
-
 static bool has_refund(const struct order *order, struct str payment_id, struct str refund_id)
 {
 	for (uint32_t i = 0; i < order->refunds.count && refund_id.ptr; i++)
 		if (str_eq(order->refunds.items[i].refund_id, refund_id) &&
 		    str_eq(order->refunds.items[i].payment_id, payment_id))
 			return true;
-	return false;
-}
-
-static bool has_credit(const struct order *order, const struct order_fact *fact)
-{
-	for (uint32_t i = 0; i < order->credits.count; i++)
-		if (str_eq(order->credits.items[i].credit_id, fact->credit_id))
-			return order->credits.items[i].time_ms >= fact->time_ms;
 	return false;
 }
 
@@ -63,10 +47,15 @@ bool order_has(const struct order *order, const struct order_fact *fact)
 		return order->has_created_ms && !order->credit_note;
 	if (str_eq(fact->type, STR("credit_note.issued")))
 		return order->credit_note;
-	if (str_eq(fact->type, STR("order.credited")))
-		return has_credit(order, fact);
+	if (str_eq(fact->type, STR("order.credited"))) {
+		const struct order_credit *credit =
+			FIND_BY(order->credits, credit_id, fact->credit_id);
+
+		return credit && credit->time_ms >= fact->time_ms;
+	}
 	if (str_eq(fact->type, STR("payment.collected")))
-		return has_payment(order, fact->payment_id);
+		return fact->payment_id.ptr &&
+		       FIND_BY(order->payments, payment_id, fact->payment_id);
 	return str_eq(fact->type, STR("payment.refunded")) &&
 	       has_refund(order, fact->payment_id, fact->refund_id);
 }
@@ -75,8 +64,7 @@ bool order_has(const struct order *order, const struct order_fact *fact)
 
 struct marking {
 	struct dlq *dlq;
-	/* These are cleared after each dead letter and each batch, respectively. */
-	struct arena letter, block;
+	struct arena block; /* This is cleared after each batch. */
 	struct order_fact facts[BLOCK_LETTERS];
 	struct dlq_entry *entries[BLOCK_LETTERS];
 	struct str order_ids[BLOCK_LETTERS], orders[BLOCK_LETTERS];
@@ -126,22 +114,18 @@ static int64_t as_of_ms(const struct envelope *envelope, int64_t sent_ms)
 	               : sent_ms;
 }
 
-static struct rc mark(void *self, struct dlq_entry *entry, const struct dead_letter *letter)
+static struct rc mark(void *self, const struct dlq_record *r)
 {
 	struct marking *m = self;
-	struct message message = dead_letter_original(letter);
 	struct envelope envelope;
-	struct fault fault;
 	struct str key;
 
-	if (!can_be_corrected(entry))
+	if (!can_be_corrected(r->entry))
 		return OK;
-	arena_clear(&m->letter);
-	key = dead_letter_own_key(letter, m->dlq->fleet->worker, &m->letter);
-	if (!key.len || !envelope_decode_lenient(&message, letter->topic, letter->partition,
-	                                         &m->letter, &envelope, &fault))
+	key = dead_letter_own_key(r->letter, m->dlq->fleet->worker, r->scratch);
+	if (!key.len || !dead_letter_decode(r->letter, r->scratch, &envelope))
 		return OK;
-	m->entries[m->count] = entry;
+	m->entries[m->count] = r->entry;
 	m->order_ids[m->count] = arena_str(&m->block, key);
 	m->facts[m->count++] = (struct order_fact){
 		.type = arena_str(&m->block, envelope.event.type),
@@ -150,35 +134,24 @@ static struct rc mark(void *self, struct dlq_entry *entry, const struct dead_let
 		.refund_id = arena_str(&m->block, json_text_at(envelope.data, "refund_id")),
 		.credit_id = arena_str(&m->block, json_text_at(envelope.data, "credit_id")),
 		.time_ms = envelope.event.time_ms,
-		.as_of_ms = as_of_ms(&envelope, letter->time_ms),
+		.as_of_ms = as_of_ms(&envelope, r->letter->time_ms),
 	};
 	return m->count == BLOCK_LETTERS ? look_up(m) : OK;
-}
-
-static void choose(struct dlq *dlq, bool any)
-{
-	for (int32_t p = 0; p < dlq->fleet->partitions; p++)
-		for (size_t i = 0; i < dlq->partitions[p].count; i++)
-			dlq->partitions[p].entries[i].chosen =
-				any && can_be_corrected(&dlq->partitions[p].entries[i]);
 }
 
 struct rc dlq_mark_chosen(struct dlq *dlq, bool must_be_known)
 {
 	struct marking *m;
-	struct rc rc = OK;
+	struct rc rc;
 
 	if (strcmp(dlq->fleet->worker->name, "orders") != 0)
 		return OK;
 	m = arena_zalloc(dlq->session->memory, sizeof(*m));
 	m->dlq = dlq;
-	arena_init(&m->letter, 65536);
 	arena_init(&m->block, 65536);
-	for (int32_t p = 0; p < dlq->fleet->partitions && rc_ok(rc); p++)
-		rc = dlq_visit(dlq, p, mark, m);
+	rc = dlq_visit_all(dlq, mark, m);
 	if (rc_ok(rc))
 		rc = look_up(m);
-	arena_release(&m->letter);
 	arena_release(&m->block);
 	if (!m->lookup_failed || must_be_known)
 		return rc;
@@ -189,10 +162,6 @@ struct rc dlq_mark_chosen(struct dlq *dlq, bool must_be_known)
 
 struct rc dlq_mark_corrected(struct dlq *dlq, bool must_be_known)
 {
-	struct rc rc;
-
-	choose(dlq, true);
-	rc = dlq_mark_chosen(dlq, must_be_known);
-	choose(dlq, false);
-	return rc;
+	dlq_choose(dlq, can_be_corrected);
+	return dlq_mark_chosen(dlq, must_be_known);
 }

@@ -69,11 +69,13 @@ struct message dead_letter_original(const struct dead_letter *letter)
 		                 .header_count = letter->header_count };
 }
 
-bool dead_letter_is_binary(const struct dead_letter *letter)
+bool dead_letter_decode(const struct dead_letter *letter, struct arena *arena, struct envelope *out)
 {
 	struct message message = dead_letter_original(letter);
+	struct fault fault;
 
-	return message_header(&message, STR("ce_specversion")) != NULL;
+	return envelope_decode_lenient(&message, letter->topic, letter->partition, arena, out,
+	                               &fault);
 }
 
 /* ---- its own key -------------------------------------------------------- */
@@ -92,13 +94,10 @@ static struct str id_in(yyjson_val *data, const struct worker *worker, struct st
 struct str dead_letter_own_key(const struct dead_letter *letter, const struct worker *worker,
                                struct arena *arena)
 {
-	struct message message = dead_letter_original(letter);
 	struct envelope envelope;
-	struct fault fault;
 	struct str id;
 
-	if (!envelope_decode_lenient(&message, letter->topic, letter->partition, arena, &envelope,
-	                             &fault))
+	if (!dead_letter_decode(letter, arena, &envelope))
 		return str_of(NULL, 0);
 	id = id_in(envelope.data, worker, envelope.event.type);
 	if (envelope.event.subject.ptr && id.ptr && !str_eq(envelope.event.subject, id))
@@ -113,13 +112,13 @@ struct str dead_letter_field(const struct dead_letter *letter, struct arena *are
 {
 	struct message message = dead_letter_original(letter);
 	const struct header *header = message_header(&message, letter->path);
-	bool in_data = dead_letter_is_binary(letter) && str_starts(letter->path, STR("/data"));
+	bool is_binary = message_header(&message, STR("ce_specversion")) != NULL;
+	bool in_data = is_binary && str_starts(letter->path, STR("/data"));
 	struct str path = letter->path, found = { NULL, 0 };
 	char *text = (char *)(uintptr_t)letter->value.ptr; /* not written to */
 	yyjson_doc *document;
 	yyjson_val *root;
 	struct envelope envelope;
-	struct fault fault;
 
 	*around = path;
 	if (header && path.len)
@@ -128,9 +127,7 @@ struct str dead_letter_field(const struct dead_letter *letter, struct arena *are
 		return found;
 	document = yyjson_read_opts(text, letter->value.len, YYJSON_READ_BIGNUM_AS_RAW, NULL, NULL);
 	root = yyjson_doc_get_root(document);
-	if (str_starts(path, STR("/data/")) &&
-	    envelope_decode_lenient(&message, letter->topic, letter->partition, arena, &envelope,
-	                            &fault) &&
+	if (str_starts(path, STR("/data/")) && dead_letter_decode(letter, arena, &envelope) &&
 	    envelope.data) {
 		root = envelope.data; /* The value may be wrapped. */
 		in_data = true;

@@ -10,9 +10,9 @@
 #include "common/base/memory.h"
 #include "common/base/must.h"
 #include "common/base/timestamp.h"
-#include "common/host/connection.h"
 #include "events.h"
 #include "services/lib/admin/letter.h"
+#include "services/lib/admin/outputs.h"
 
 /* ---- filters ----------------------------------------------------------- */
 
@@ -159,7 +159,7 @@ struct reading {
 	const struct dlq_filter *filter;
 	struct dlq_partition *partition;
 	int32_t number;
-	struct arena memory;
+	struct arena *memory;
 };
 
 static struct dlq_entry *first_from(struct dlq_partition *partition, int64_t offset)
@@ -167,21 +167,6 @@ static struct dlq_entry *first_from(struct dlq_partition *partition, int64_t off
 	size_t low = PARTITION_POINT(i, partition->count, partition->entries[i].offset < offset);
 
 	return &partition->entries[low];
-}
-
-static bool is_receipt(const struct reading *r, const struct message *m,
-                       const struct tallyworks_dlq_redriven **out, struct arena *arena)
-{
-	struct envelope envelope;
-	struct fault fault;
-
-	if (message_header(m, STR("__dlq.errors.topic")) ||
-	    !control_decode(m, str_from_c(r->dlq->topic), r->number, arena, &envelope) ||
-	    !str_eq_c(envelope.event.type, tallyworks_dlq_redriven_type.name) ||
-	    !envelope_data(&envelope, &tallyworks_dlq_redriven_type, arena, &fault))
-		return false;
-	*out = envelope.event.data;
-	return true;
 }
 
 static void take_receipt(struct dlq_partition *partition,
@@ -233,12 +218,14 @@ static void take_record(void *self, const struct message *m)
 {
 	struct reading *r = self;
 	bool in_partition = r->filter->partition < 0 || r->filter->partition == r->number;
-	const struct tallyworks_dlq_redriven *receipt;
+	const struct tallyworks_dlq_redriven *receipt = NULL;
 	struct dead_letter letter;
 	struct dlq_entry *entry;
 
-	arena_clear(&r->memory);
-	if (is_receipt(r, m, &receipt, &r->memory)) {
+	arena_clear(r->memory);
+	if (!message_header(m, STR("__dlq.errors.topic")))
+		receipt = control_data(m, &tallyworks_dlq_redriven_type, r->memory);
+	if (receipt) {
 		take_receipt(r->partition, receipt);
 		return;
 	}
@@ -246,7 +233,7 @@ static void take_record(void *self, const struct message *m)
 	entry->offset = m->offset;
 	entry->time_ms = m->broker_ms;
 	entry->redriven = m->offset < r->partition->cursor;
-	if (!dead_letter_read(m, &r->memory, &letter)) {
+	if (!dead_letter_read(m, r->memory, &letter)) {
 		entry->matches = in_partition && foreign_matches(r->filter, m);
 		return;
 	}
@@ -255,35 +242,28 @@ static void take_record(void *self, const struct message *m)
 	entry->matches = in_partition && matches(r->filter, &letter);
 	entry->cut = letter.cut;
 	entry->replays = letter.replays;
-	entry->has_own_key =
-		letter.reason == REASON_WRONG_KEY &&
-		dead_letter_own_key(&letter, r->dlq->fleet->worker, &r->memory).len > 0;
+	entry->has_own_key = letter.reason == REASON_WRONG_KEY &&
+	                     dead_letter_own_key(&letter, r->dlq->fleet->worker, r->memory).len > 0;
 }
 
 static struct rc read_partition(struct dlq *dlq, int32_t number, const struct dlq_filter *filter,
                                 bool from_cursor)
 {
 	struct dlq_partition *partition = &dlq->partitions[number];
-	struct reading reading = {
-		.dlq = dlq, .filter = filter, .partition = partition, .number = number
-	};
+	SCOPED_ARENA(memory, 65536);
+	struct reading reading = { dlq, filter, partition, number, &memory };
 	struct log_span span = partition->span;
-	struct rc rc;
 
 	if (from_cursor && partition->cursor > span.start)
 		span.start = partition->cursor;
 	partition->end = span.end;
 	if (span.start >= span.end)
 		return OK;
-	arena_init(&reading.memory, 65536);
 	if (dlq->waits)
-		rc = session_read_through(dlq->session, dlq->topic, number, span, take_record,
-		                          &reading);
-	else
-		rc = kafka_cluster_read(dlq->session->cluster, dlq->topic, number, span.start,
-		                        take_record, &reading, &partition->end);
-	arena_release(&reading.memory);
-	return rc;
+		return session_read_through(dlq->session, dlq->topic, number, span, take_record,
+		                            &reading);
+	return kafka_cluster_read(dlq->session->cluster, dlq->topic, number, span.start,
+	                          take_record, &reading, &partition->end);
 }
 
 static struct rc look(struct dlq *dlq)
@@ -322,12 +302,26 @@ struct rc dlq_read(struct dlq *dlq, const struct dlq_filter *filter, bool from_c
 
 /* ---- visiting ------------------------------------------------------------ */
 
+bool dlq_choose(struct dlq *dlq, bool (*test)(const struct dlq_entry *))
+{
+	bool any = false;
+
+	FOR_EACH_N (struct dlq_partition, partition, dlq->partitions, dlq->fleet->partitions)
+		FOR_EACH_N (struct dlq_entry, entry, partition->entries, partition->count) {
+			entry->chosen = test(entry);
+			any |= entry->chosen;
+		}
+	return any;
+}
+
 struct visit {
+	const char *topic;
+	int32_t number;
 	struct dlq_partition *partition;
 	dlq_each *each;
 	void *self;
 	struct rc rc;
-	struct arena memory;
+	struct arena *memory;
 };
 
 static void visit_record(void *self, const struct message *m)
@@ -339,8 +333,8 @@ static void visit_record(void *self, const struct message *m)
 	if (!rc_ok(visit->rc) || entry == visit->partition->entries + visit->partition->count ||
 	    entry->offset != m->offset || !entry->chosen)
 		return;
-	arena_clear(&visit->memory);
-	if (!dead_letter_read(m, &visit->memory, &letter))
+	arena_clear(visit->memory);
+	if (!dead_letter_read(m, visit->memory, &letter))
 		letter = (struct dead_letter){ .offset = m->offset,
 			                       .time_ms = m->broker_ms,
 			                       .partition = -1,
@@ -349,16 +343,17 @@ static void visit_record(void *self, const struct message *m)
 			                       .value = m->value,
 			                       .headers = m->headers,
 			                       .header_count = m->header_count };
-	visit->rc = visit->each(visit->self, entry, &letter);
+	visit->rc = visit->each(visit->self, &(struct dlq_record){ visit->topic, visit->number,
+	                                                           entry, &letter, visit->memory });
 }
 
 struct rc dlq_visit(struct dlq *dlq, int32_t number, dlq_each *each, void *self)
 {
 	struct dlq_partition *partition = &dlq->partitions[number];
-	struct visit visit = { .partition = partition, .each = each, .self = self, .rc = OK };
+	SCOPED_ARENA(memory, 65536);
+	struct visit visit = { dlq->topic, number, partition, each, self, OK, &memory };
 	struct log_span span = { -1, -1 };
 	int64_t next;
-	struct rc rc;
 
 	for (size_t i = 0; i < partition->count; i++) {
 		if (!partition->entries[i].chosen)
@@ -369,9 +364,14 @@ struct rc dlq_visit(struct dlq *dlq, int32_t number, dlq_each *each, void *self)
 	}
 	if (span.start < 0)
 		return OK;
-	arena_init(&visit.memory, 65536);
-	rc = kafka_cluster_read_span(dlq->session->cluster, dlq->topic, number, span, visit_record,
-	                             &visit, &next);
-	arena_release(&visit.memory);
-	return rc_ok(rc) ? visit.rc : rc;
+	TRY(kafka_cluster_read_span(dlq->session->cluster, dlq->topic, number, span, visit_record,
+	                            &visit, &next));
+	return visit.rc;
+}
+
+struct rc dlq_visit_all(struct dlq *dlq, dlq_each *each, void *self)
+{
+	for (int32_t p = 0; p < dlq->fleet->partitions; p++)
+		TRY(dlq_visit(dlq, p, each, self));
+	return OK;
 }

@@ -93,13 +93,30 @@ struct dlq_policy {
 
 void dlq_init(struct dlq *, struct session *, const struct fleet *);
 void dlq_release(struct dlq *);
+/* Declares a DLQ that is released when it goes out of scope. */
+#define SCOPED_DLQ(name, session, fleet)                       \
+	struct dlq name __attribute__((cleanup(dlq_release))); \
+	dlq_init(&name, session, fleet)
 /* from_cursor: only what can be open. RC_NOT_FOUND: there is no such topic. */
 struct rc dlq_read(struct dlq *, const struct dlq_filter *, bool from_cursor);
 /* What becomes of it; *sent is how many were chosen so far. */
 enum dlq_fate dlq_decide(const struct dlq_entry *, const struct dlq_filter *,
                          const struct dlq_policy *, int64_t *sent);
+/* Chooses exactly the entries that pass the test. Returns false if there are none. */
+bool dlq_choose(struct dlq *, bool (*test)(const struct dlq_entry *));
+
+/* A record, and anything allocated in `scratch`, is valid only during the callback. */
+struct dlq_record {
+	const char *topic;
+	int32_t partition;
+	struct dlq_entry *entry;
+	const struct dead_letter *letter;
+	struct arena *scratch;
+};
+
 /* Calls each for every chosen record of the partition, in order, until one fails. */
-typedef struct rc dlq_each(void *self, struct dlq_entry *, const struct dead_letter *);
+typedef struct rc dlq_each(void *self, const struct dlq_record *);
 struct rc dlq_visit(struct dlq *, int32_t partition, dlq_each *, void *self);
+struct rc dlq_visit_all(struct dlq *, dlq_each *, void *self);
 
 #endif

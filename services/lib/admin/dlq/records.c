@@ -8,18 +8,13 @@
 struct visitor {
 	dlq_record_fn *each;
 	void *self;
-	struct dlq dlq;
-	int32_t partition;
-	struct arena scratch;
 };
 
-static struct rc visit(void *self, struct dlq_entry *entry, const struct dead_letter *letter)
+static struct rc visit(void *self, const struct dlq_record *record)
 {
-	struct visitor *v = self;
+	const struct visitor *v = self;
 
-	arena_clear(&v->scratch);
-	v->each(v->self,
-	        &(struct dlq_record){ v->dlq.topic, v->partition, entry, letter, &v->scratch });
+	v->each(v->self, record);
 	return OK;
 }
 
@@ -35,17 +30,6 @@ static int64_t choose(struct dlq *dlq, bool all, int64_t left)
 	return left;
 }
 
-static struct rc visit_topic(struct visitor *v, const struct dlq_selection *selection,
-                             int64_t *left)
-{
-	TRY(dlq_read(&v->dlq, &selection->filter, !selection->with_redriven));
-	*left = choose(&v->dlq, selection->with_redriven, *left);
-	TRY(dlq_mark_chosen(&v->dlq, false));
-	for (v->partition = 0; v->partition < v->dlq.fleet->partitions; v->partition++)
-		TRY(dlq_visit(&v->dlq, v->partition, visit, v));
-	return OK;
-}
-
 struct rc dlq_records_each(struct session *session, const struct dlq_selection *selection,
                            dlq_record_fn *each, void *self)
 {
@@ -53,16 +37,17 @@ struct rc dlq_records_each(struct session *session, const struct dlq_selection *
 	struct fleet fleets[FLEETS_MOST];
 	int64_t left = selection->max_records;
 	unsigned count;
-	struct rc rc = session_fleets(session, selection->filter.worker, fleets, &count);
 
-	arena_init(&v.scratch, 65536);
-	for (unsigned i = 0; rc_ok(rc) && i < count && left; i++) {
-		dlq_init(&v.dlq, session, &fleets[i]);
-		rc = visit_topic(&v, selection, &left);
-		dlq_release(&v.dlq);
+	TRY(session_fleets(session, selection->filter.worker, fleets, &count));
+	for (unsigned i = 0; i < count && left; i++) {
+		SCOPED_DLQ(dlq, session, &fleets[i]);
+
+		TRY(dlq_read(&dlq, &selection->filter, !selection->with_redriven));
+		left = choose(&dlq, selection->with_redriven, left);
+		TRY(dlq_mark_chosen(&dlq, false));
+		TRY(dlq_visit_all(&dlq, visit, &v));
 	}
-	arena_release(&v.scratch);
-	return rc;
+	return OK;
 }
 
 /* ---- JSON -------------------------------------------------------------- */
@@ -70,14 +55,11 @@ struct rc dlq_records_each(struct session *session, const struct dlq_selection *
 /* Bytes that are not valid UTF-8 are written under `<name>_escaped`. */
 static void put_bytes(struct json *j, struct arena *arena, const char *name, struct str bytes)
 {
-	if (!bytes.ptr) {
-		json_put_str(j, name, str_of(NULL, 0));
-	} else if (str_is_utf8(bytes)) {
+	if (!bytes.ptr || str_is_utf8(bytes))
 		json_put_str(j, name, bytes);
-	} else {
+	else
 		json_put_str(j, arena_printf(arena, "%s_escaped", name).ptr,
 		             visible_text(bytes, VISIBLE_TEXT, arena));
-	}
 }
 
 static void rejection_json(struct json *j, struct arena *arena, const struct dead_letter *letter)

@@ -15,15 +15,6 @@ struct dlq_selection {
 	bool with_redriven;
 };
 
-/* A record, and anything allocated in `scratch`, is valid only during the callback. */
-struct dlq_record {
-	const char *topic;
-	int32_t partition;
-	const struct dlq_entry *entry;
-	const struct dead_letter *letter;
-	struct arena *scratch;
-};
-
 typedef void dlq_record_fn(void *self, const struct dlq_record *);
 struct rc dlq_records_each(struct session *, const struct dlq_selection *, dlq_record_fn *,
                            void *self);

@@ -179,9 +179,10 @@ static void pace(struct redrive *r)
 		;
 }
 
-static struct rc send_record(void *self, struct dlq_entry *entry, const struct dead_letter *letter)
+static struct rc send_record(void *self, const struct dlq_record *record)
 {
 	struct redrive *r = self;
+	struct dlq_entry *entry = record->entry;
 	int64_t rate = r->wish->rate;
 	unsigned most = rate && rate < TRANSACTION_RECORDS ? (unsigned)rate : TRANSACTION_RECORDS;
 	struct outgoing outgoing;
@@ -192,7 +193,8 @@ static struct rc send_record(void *self, struct dlq_entry *entry, const struct d
 		r->begun = true;
 	}
 	if (!r->wish->policy.note) {
-		dlq_original(letter, r->dlq.fleet, r->wish->policy.rekey, &r->memory, &outgoing);
+		dlq_original(record->letter, r->dlq.fleet, r->wish->policy.rekey, &r->memory,
+		             &outgoing);
 		TRY(kafka_broadcast_send(r->broadcast, &outgoing));
 	}
 	receipt_add(&r->receipt, entry->offset, &r->memory);
@@ -257,8 +259,8 @@ static struct rc redrive_topic(struct redrive *r, const struct fleet *fleet)
 		rc = dlq_mark_causes(&r->dlq);
 	if (rc_ok(rc)) {
 		choose(r);
-		for (int32_t p = 0; r->wish->inspect && p < fleet->partitions && rc_ok(rc); p++)
-			rc = dlq_visit(&r->dlq, p, r->wish->inspect, r->self);
+		if (r->wish->inspect)
+			rc = dlq_visit_all(&r->dlq, r->wish->inspect, r->self);
 	}
 	if (rc_ok(rc))
 		rc = tell(r);

@@ -48,24 +48,19 @@ struct rc dlq_summarize(struct session *session, const struct dlq_filter *filter
                         int64_t max_replays, struct dlq_summary *out)
 {
 	struct fleet fleets[FLEETS_MOST];
-	struct rc rc = OK;
 
 	TRY(session_fleets(session, filter->worker, fleets, &out->topic_count));
 	out->topics = arena_zalloc(session->memory, out->topic_count * sizeof(*out->topics));
 	out->open = 0;
-	for (unsigned i = 0; i < out->topic_count && rc_ok(rc); i++) {
-		struct dlq dlq;
+	for (unsigned i = 0; i < out->topic_count; i++) {
+		SCOPED_DLQ(dlq, session, &fleets[i]);
 
-		dlq_init(&dlq, session, &fleets[i]);
-		rc = dlq_read(&dlq, filter, false);
-		if (rc_ok(rc))
-			rc = dlq_mark_corrected(&dlq, false);
-		if (rc_ok(rc))
-			count_all(&dlq, max_replays, &out->topics[i]);
+		TRY(dlq_read(&dlq, filter, false));
+		TRY(dlq_mark_corrected(&dlq, false));
+		count_all(&dlq, max_replays, &out->topics[i]);
 		out->open += out->topics[i].all.open - out->topics[i].foreign.open;
-		dlq_release(&dlq);
 	}
-	return rc;
+	return OK;
 }
 
 static void counts_json(const struct dlq_counts *counts, struct json *j)

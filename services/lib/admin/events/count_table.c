@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 
-#include "common/base/hash.h"
 #include "common/base/limits.h"
 #include "common/base/timestamp.h"
 #include "common/base/uuid.h"
@@ -17,6 +16,10 @@
 #define AHEAD_MS (5 * MS_PER_MINUTE) /* The ERP's clock may be this far ahead. */
 #define TIME_BYTES 64
 #define MAX_LEADING_ZEROS 20
+
+struct seen {
+	struct str identity, where;
+};
 
 bool count_table_is(struct str bytes)
 {
@@ -62,6 +65,7 @@ struct rc count_reader_prepare(struct count_reader *c)
 	struct str time = c->options.time;
 	const char *error;
 
+	c->seen = ID_MAP(struct seen, c->memory);
 	if (!reference_company(&c->reference, c->now_ms))
 		return rc_fail(RC_REFUSED, "a table is read in the company's time zone and "
 		                           "currency: publish the company first");
@@ -178,28 +182,20 @@ static void check_currency(const struct counting *t)
 
 /* ---- rows ----------------------------------------------------------------------------- */
 
-struct seen {
-	struct str identity, where;
-};
-
 /* A second row for the same balance and time would replace the first, losing a lot or bin. */
 static void check_once(const struct counting *t, const struct balance_counted *count,
                        struct str identity)
 {
 	struct str where = sheet_row_place(t->sheet, t->how.file, t->row);
-	struct seen *seen =
-		table_find(&t->reader->seen, hash64(identity), table_same_text, &identity);
+	struct seen *seen = id_map_get(&t->reader->seen, identity);
 
-	if (seen) {
+	if (!seen->where.ptr)
+		seen->where = where;
+	else
 		findings_error(t->how.findings, where,
 		               "%.*s is counted in %.*s already; export one row with the sum%s",
 		               STR_ARG(count->balance_id), STR_ARG(seen->where),
 		               t->header.kind == BALANCE_STOCK ? " for each location" : "");
-		return;
-	}
-	seen = arena_alloc(t->reader->memory, sizeof(*seen));
-	*seen = (struct seen){ identity, where };
-	table_add(&t->reader->seen, hash64(identity), seen);
 }
 
 /* The ID includes the time of sending, so that a count can be corrected back to an earlier value.

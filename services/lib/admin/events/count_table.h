@@ -8,7 +8,7 @@
 #ifndef TALLY_ADMIN_COUNT_TABLE_H
 #define TALLY_ADMIN_COUNT_TABLE_H
 
-#include "common/base/table.h"
+#include "common/base/id_map.h"
 #include "common/reference/reference.h"
 #include "services/lib/admin/events/event_file.h"
 #include "services/lib/table/findings.h"
@@ -31,8 +31,8 @@ struct count_reader {
 	struct findings *findings;
 	struct reference reference;
 	int64_t now_ms;
-	struct table seen; /* The rows read so far, by balance and time. */
-	int64_t time_ms;   /* The parsed options.time. */
+	struct id_map seen; /* The rows read so far, by balance and time. */
+	int64_t time_ms;    /* The parsed options.time. */
 };
 
 struct count_list {
@@ -42,8 +42,8 @@ struct count_list {
 
 /* Returns true for a CSV or XLSX file, and false for a file of events. */
 bool count_table_is(struct str bytes);
-/* The caller sets all fields except time_ms first. Returns RC_USAGE if the time is invalid, and
- * RC_REFUSED if no company is published. */
+/* The caller sets all fields except seen and time_ms first. Returns RC_USAGE if the time is
+ * invalid, and RC_REFUSED if no company is published. */
 struct rc count_reader_prepare(struct count_reader *);
 void count_table_read(struct count_reader *, const char *file, struct str bytes,
                       struct count_list *out);

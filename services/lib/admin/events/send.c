@@ -27,7 +27,7 @@ struct sender {
 	struct count_reader reader;
 	struct count_list *counts; /* One list per file; it is empty for a file of events. */
 	struct str_list stock;     /* The stock locations that the orders change. */
-	struct arena scratch;      /* Cleared before each event. */
+	struct arena *scratch;     /* Cleared before each event. */
 	int64_t now_ms;
 	unsigned file, uncommitted, outcome_capacity;
 	struct rc status;
@@ -106,13 +106,13 @@ static void validate(struct sender *s, const struct event_text *event, struct va
 {
 	const struct record_type *type;
 
-	arena_clear(&s->scratch);
-	validate_event(event, s->now_ms, &s->scratch, out);
+	arena_clear(s->scratch);
+	validate_event(event, s->now_ms, s->scratch, out);
 	if (!out->worker || (out->fault.reason == REASON_NONE && !out->warning))
 		return;
 	type = input_find(out->worker->inputs, out->type)->data;
 	if (type->before || type->uses_format)
-		validate_event_under(active_rules(s, out->worker), event, s->now_ms, &s->scratch,
+		validate_event_under(active_rules(s, out->worker), event, s->now_ms, s->scratch,
 		                     out);
 }
 
@@ -172,8 +172,7 @@ static struct rc validate_file(struct sender *s, const struct send_file *file)
 
 	if (has_counts && !s->reader.reference.store) {
 		TRY(reference_read(s->session, s->store));
-		s->reader.reference =
-			(struct reference){ s->store, reference_store_newest_end(s->store), 1 };
+		s->reader.reference = newest_reference(s->store, 1);
 		TRY(count_reader_prepare(&s->reader));
 	}
 	if (has_counts)
@@ -298,33 +297,18 @@ static struct rc send_and_wait(struct sender *s)
 	                 s->result->sent);
 }
 
-static struct rc run(struct sender *s)
-{
-	TRY(validate_all(s));
-	if (s->request->preview || !s->result->events)
-		return OK;
-	for (unsigned n = 0; workers[n]; n++) {
-		struct event_route *route = &s->result->routes[n];
-
-		if (!route->count)
-			continue;
-		TRY(session_fleet(s->session, workers[n], &route->fleet));
-		audit_describe(s->session->audit, "send", str_from_c(s->request->files[0].name),
-		               "Events for topic %s: %u", workers[n]->topic, route->count);
-	}
-	return s->request->wait_ms ? send_and_wait(s) : send_all(s);
-}
-
 struct rc send_events(struct session *session, const struct send_request *request,
                       struct findings *findings, struct send_result *out)
 {
+	SCOPED_ARENA(scratch, 65536);
+	SCOPED_STORE(store);
 	struct sender s = { .session = session,
 		            .request = request,
 		            .result = out,
 		            .findings = findings,
-		            .store = reference_store_new(),
+		            .store = store,
+		            .scratch = &scratch,
 		            .now_ms = letter_now_ms() };
-	struct rc rc;
 
 	*out = (struct send_result){ .events = 0 };
 	buf_init(&out->invalid_lines, session->memory);
@@ -333,11 +317,15 @@ struct rc send_events(struct session *session, const struct send_request *reques
 		                          .memory = session->memory,
 		                          .findings = findings,
 		                          .now_ms = s.now_ms };
-	table_init(&s.reader.seen);
-	arena_init(&s.scratch, 65536);
-	rc = run(&s);
-	arena_release(&s.scratch);
-	table_release(&s.reader.seen);
-	reference_store_free(s.store);
-	return rc;
+	TRY(validate_all(&s));
+	if (request->preview || !out->events)
+		return OK;
+	for (unsigned n = 0; workers[n]; n++) {
+		if (!out->routes[n].count)
+			continue;
+		TRY(session_fleet(session, workers[n], &out->routes[n].fleet));
+		audit_describe(session->audit, "send", str_from_c(request->files[0].name),
+		               "Events for topic %s: %u", workers[n]->topic, out->routes[n].count);
+	}
+	return request->wait_ms ? send_and_wait(&s) : send_all(&s);
 }

@@ -46,15 +46,12 @@ struct rc simulate_events(struct session *session, const struct event_route *rou
 		.workers = { { .worker = worker } },
 		.observer = { .self = &s, .ignored = on_ignored, .entry = on_entry },
 	};
-	struct preview *preview;
-	struct rc rc;
+	SCOPED_PREVIEW(preview);
 
 	TRY(stored_state_use(session, &settings));
 	preview = preview_new(&settings);
 	for (unsigned i = 0; i < route->count; i++)
 		preview_add_event(preview, worker, route->events[i]->key, route->events[i]->value,
 		                  i);
-	rc = preview_run(preview);
-	preview_free(preview);
-	return rc;
+	return preview_run(preview);
 }

@@ -3,8 +3,6 @@
 
 #include <inttypes.h>
 
-#include "common/host/connection.h"
-
 #define MAX_METADATA_BYTES 1024
 
 /* The notifier's group is covered by the ACL for its destinations, whose names have no dots. */
@@ -19,7 +17,7 @@ static const char *group_name(const struct session *session, enum heartbeat_sour
 struct rc heartbeat_write(struct session *session, enum heartbeat_source source,
                           struct heartbeat heartbeat)
 {
-	const char *topic = connection_topic(session->config, "reference", session->memory);
+	const char *topic = session->reference_topic;
 	struct str text = arena_printf(session->memory, "%" PRId64 " %.*s", heartbeat.at_ms,
 	                               STR_ARG(heartbeat.details));
 	struct log_span span;
@@ -34,7 +32,7 @@ struct rc heartbeat_write(struct session *session, enum heartbeat_source source,
 struct rc heartbeat_read(struct session *session, enum heartbeat_source source,
                          struct heartbeat *out)
 {
-	const char *topic = connection_topic(session->config, "reference", session->memory);
+	const char *topic = session->reference_topic;
 	struct committed stored;
 	int64_t at_ms;
 

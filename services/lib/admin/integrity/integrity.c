@@ -18,7 +18,7 @@ _Static_assert(TOPOLOGY_TOPICS_MOST <= 64, "each topic needs a bit in sequence_r
 
 struct check {
 	struct session *session;
-	struct arena memory;
+	struct arena *memory;
 	struct fleet fleets[FLEETS_MOST];
 	struct shard_sequence *shards[FLEETS_MOST];
 	unsigned fleet_count;
@@ -39,16 +39,16 @@ static struct rc read_positions(struct check *c, unsigned index, bool after)
 {
 	const struct fleet *fleet = &c->fleets[index];
 	size_t count = (size_t)fleet->partitions;
-	struct committed *offsets = arena_zalloc(&c->memory, count * sizeof(*offsets));
-	struct log_span *spans = arena_zalloc(&c->memory, count * sizeof(*spans));
+	struct committed *offsets = arena_zalloc(c->memory, count * sizeof(*offsets));
+	struct log_span *spans = arena_zalloc(c->memory, count * sizeof(*spans));
 
 	TRY(kafka_cluster_committed(c->session->cluster, fleet->group, fleet->topic,
-	                            fleet->partitions, &c->memory, offsets));
+	                            fleet->partitions, c->memory, offsets));
 	if (after)
 		TRY(kafka_cluster_spans(c->session->cluster, fleet->topic, fleet->partitions,
 		                        spans));
 	else
-		c->shards[index] = arena_zalloc(&c->memory, count * sizeof(struct shard_sequence));
+		c->shards[index] = arena_zalloc(c->memory, count * sizeof(struct shard_sequence));
 	for (size_t p = 0; p < count; p++) {
 		struct shard_sequence *shard = &c->shards[index][p];
 		struct cursor_metadata metadata;
@@ -61,12 +61,6 @@ static struct rc read_positions(struct check *c, unsigned index, bool after)
 		shard->input_end = spans[p].end;
 	}
 	return OK;
-}
-
-static void add_record(struct check *c, struct sequence_records *list,
-                       struct sequence_record record)
-{
-	ARENA_APPEND(&c->memory, *list, record);
 }
 
 /* A dead letter that was copied back into an input still has its tw-src and tw-seq. */
@@ -94,11 +88,11 @@ static void on_record(void *self, const struct log_tail *tail, const struct mess
 
 		if (is_timed && tail->topic->worker == fleet->worker &&
 		    tail->partition < fleet->partitions)
-			add_record(c, &c->shards[i][tail->partition].inputs, record);
+			ARENA_APPEND(c->memory, c->shards[i][tail->partition].inputs, record);
 		if (place_parse(source, fleet, &shard, &record.cause) &&
 		    str_to_i64(header_text(m, STR("tw-seq")), &record.position) &&
 		    record.position > 0 && is_output_of(c, fleet->worker, tail->topic, m))
-			add_record(c, &c->shards[i][shard].outputs, record);
+			ARENA_APPEND(c->memory, c->shards[i][shard].outputs, record);
 	}
 }
 
@@ -108,7 +102,7 @@ static bool uses_append_time(struct check *c, const struct topic *topic)
 	struct str value;
 
 	return rc_ok(kafka_cluster_topic_configs(c->session->cluster, topic->name, &name, 1,
-	                                         &c->memory, &value)) &&
+	                                         c->memory, &value)) &&
 	       str_eq_c(value, "LogAppendTime");
 }
 
@@ -120,7 +114,7 @@ static struct rc read_logs(struct check *c, const struct integrity_request *requ
 	TRY(session_fleets(c->session, NULL, c->fleets, &c->fleet_count));
 	for (unsigned i = 0; i < c->fleet_count; i++)
 		TRY(read_positions(c, i, false));
-	topology_of_workers(c->session->config, &c->memory, &c->topology);
+	topology_of_workers(c->session->config, c->memory, &c->topology);
 	for (unsigned i = 0; i < c->topology.count; i++) {
 		const struct topic *topic = &c->topology.topics[i];
 
@@ -128,7 +122,7 @@ static struct rc read_logs(struct check *c, const struct integrity_request *requ
 			continue;
 		c->has_one_clock[i] =
 			brokers == 1 && topic->role == TOPIC_INPUT && uses_append_time(c, topic);
-		TRY(log_tails_add(&c->tails, c->session, topic, &c->memory));
+		TRY(log_tails_add(&c->tails, c->session, topic, c->memory));
 	}
 	TRY(log_tails_read(&c->tails, c->session, request->since_ms - LOOKBACK_MS,
 	                   request->max_bytes, on_record, c));
@@ -278,14 +272,11 @@ static void evaluate(struct check *c, int64_t since_ms, struct integrity_result 
 struct rc integrity_check(struct session *session, const struct integrity_request *request,
                           struct integrity_result *out)
 {
-	struct check c = { .session = session };
-	struct rc rc;
+	SCOPED_ARENA(memory, 65536);
+	struct check c = { .session = session, .memory = &memory };
 
 	*out = (struct integrity_result){ .problem = STR(""), .limitation = STR("") };
-	arena_init(&c.memory, 65536);
-	rc = read_logs(&c, request);
-	if (rc_ok(rc))
-		evaluate(&c, request->since_ms, out);
-	arena_release(&c.memory);
-	return rc;
+	TRY(read_logs(&c, request));
+	evaluate(&c, request->since_ms, out);
+	return OK;
 }

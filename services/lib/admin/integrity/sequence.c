@@ -4,36 +4,25 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
+#include "common/base/array.h"
+#include "common/base/compare.h"
+
 #define CLOCK_STEP_MS 5000 /* A broker's clock may step back this far. A reboot takes longer. */
 
 static int compare_records(const void *left, const void *right)
 {
 	const struct sequence_record *a = left, *b = right;
 
-	if (a->position != b->position)
-		return a->position < b->position ? -1 : 1;
-	return (a->at_ms > b->at_ms) - (a->at_ms < b->at_ms);
-}
-
-static void sort_records(struct sequence_records *records)
-{
-	if (records->count)
-		qsort(records->items, records->count, sizeof(*records->items), compare_records);
+	ORDER_ASCENDING(a->position, b->position);
+	return COMPARE_NUMBERS(a->at_ms, b->at_ms);
 }
 
 /* New records reuse the offsets of lost ones, so an orphan appears to precede its own cause. */
 static bool is_orphaned(const struct shard_sequence *shard, const struct sequence_record *output)
 {
-	size_t low = 0, high = shard->inputs.count;
+	size_t low = PARTITION_POINT(i, shard->inputs.count,
+	                             shard->inputs.items[i].position <= output->cause);
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (shard->inputs.items[middle].position <= output->cause)
-			low = middle + 1;
-		else
-			high = middle;
-	}
 	return output->cause >= shard->input_end ||
 	       (low > 0 && shard->inputs.items[low - 1].at_ms - CLOCK_STEP_MS > output->at_ms);
 }
@@ -42,8 +31,7 @@ static bool is_orphaned(const struct shard_sequence *shard, const struct sequenc
 static int64_t count_lost(const struct shard_sequence *shard, struct sequence_record previous,
                           int64_t last_missing, int64_t horizon_ms)
 {
-	if (last_missing > shard->committed_before)
-		last_missing = shard->committed_before;
+	last_missing = MIN(last_missing, shard->committed_before);
 	if (previous.at_ms <= horizon_ms || last_missing <= previous.position)
 		return 0;
 	return last_missing - previous.position;
@@ -54,11 +42,9 @@ void sequence_check(struct shard_sequence *shard, int64_t since_ms, int64_t hori
 {
 	struct sequence_record previous = { 0 };
 
-	sort_records(&shard->inputs);
-	sort_records(&shard->outputs);
-	for (size_t i = 0; i < shard->outputs.count; i++) {
-		const struct sequence_record *output = &shard->outputs.items[i];
-
+	SORT(shard->inputs, compare_records);
+	SORT(shard->outputs, compare_records);
+	FOR_EACH (const struct sequence_record, output, shard->outputs) {
 		if (output->at_ms >= since_ms) {
 			total->lost +=
 				count_lost(shard, previous, output->position - 1, horizon_ms);

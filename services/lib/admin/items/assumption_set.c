@@ -121,9 +121,7 @@ static void add_storable(struct assumption_set *set, struct assumption a)
 			                            .value = arena_str(arena, a.value) };
 		group->order_ids = ID_MAP(struct dependent_order, arena);
 	}
-	order = id_map_find(&group->order_ids, a.order_id);
-	if (!order)
-		order = id_map_get(&group->order_ids, arena_str(arena, a.order_id));
+	order = id_map_intern(&group->order_ids, a.order_id);
 	if (a.kind == ASSUMED_VALUE)
 		order->values = with_values(order->values, a.value, arena);
 	if (order->id.len)
@@ -153,8 +151,7 @@ void assumption_set_note_order(struct assumption_set *set, const struct order *o
 
 	if (!order->has_created_ms || (!noted && !set->tracks_all_orders))
 		return;
-	if (!noted)
-		noted = id_map_get(&set->orders, arena_str(set->orders.arena, order->order_id));
+	noted = id_map_intern(&set->orders, order->order_id);
 	for (enum order_aspect aspect = 0; aspect < ORDER_ASPECTS; aspect++)
 		noted->digests[aspect] = order_aspect_digest(order, aspect);
 	if (llabs(order_net_minor(order)) > llabs(noted->amount_minor))
@@ -266,11 +263,10 @@ static uint64_t list_orders(const struct set_comparison *c, const struct group *
 			continue;
 		record->value = with_values(record->value, values_of(group, order->id), c->arena);
 		digest_add_record(&digest, &import_assumed_order_type, &listed);
-		if (record->orders.count == MAX_LISTED_ORDERS) {
+		if (record->orders.count == MAX_LISTED_ORDERS)
 			add_further_order(record, listed, digest);
-			continue;
-		}
-		LIST_APPEND(c->arena, record->orders, listed);
+		else
+			LIST_APPEND(c->arena, record->orders, listed);
 	}
 	return digest;
 }

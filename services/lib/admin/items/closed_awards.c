@@ -26,19 +26,11 @@ struct award_search {
 
 static struct str award_key(struct str month, struct bonus bonus, struct arena *arena)
 {
-	struct str parts[] = { month,
-		               STR("\n"),
-		               bonus.period,
-		               STR("\n"),
-		               bonus.kind,
-		               STR("\n"),
-		               str_eq_c(bonus.kind, "pool") ? bonus.kind : bonus.id,
-		               STR("\n"),
-		               bonus.team_id,
-		               STR("\n"),
-		               bonus.payee_id };
+	struct str component = str_eq_c(bonus.kind, "pool") ? bonus.kind : bonus.id;
 
-	return arena_join(arena, parts, ARRAY_LENGTH(parts));
+	return arena_printf(arena, "%.*s\n%.*s\n%.*s\n%.*s\n%.*s\n%.*s", STR_ARG(month),
+	                    STR_ARG(bonus.period), STR_ARG(bonus.kind), STR_ARG(component),
+	                    STR_ARG(bonus.team_id), STR_ARG(bonus.payee_id));
 }
 
 static struct award *award_of(struct award_search *s, struct bonus bonus)
@@ -79,16 +71,13 @@ static struct rc decide_again(struct award_search *s, const struct query *q)
 		                            .workers = { { &scoreboard_worker,
 		                                           SCOREBOARD_LATEST } },
 		                            .observer = { .self = s, .entry = add_due } };
-	struct preview *preview;
-	struct rc rc;
+	SCOPED_PREVIEW(preview);
 
 	TRY(stored_state_use(m->search->session, &settings));
 	stored_state_hide_awards(&settings);
 	preview = preview_new(&settings);
-	rc = preview_decide_awards(preview, &m->search->snapshot->participants, m->month,
-	                           &s->incomplete);
-	preview_free(preview);
-	TRY(rc);
+	TRY(preview_decide_awards(preview, &m->search->snapshot->participants, m->month,
+	                          &s->incomplete));
 	return shards_check(q, &scoreboard_worker, ALL_SHARDS);
 }
 
@@ -101,8 +90,7 @@ static struct rc score_again(struct award_search *s, struct query *q)
 	struct pay_scores scores;
 
 	TRY(pay_scores_read(q, &request, &scores));
-	for (const struct close *one = scores.entries; one < scores.entries + request.payees.count;
-	     one++) {
+	FOR_EACH_N (const struct close, one, scores.entries, request.payees.count) {
 		struct score_components due =
 			scores_due(&m->corrected, one->payee_id, m->first_day);
 		struct bonus bonus = { .payee_id = one->payee_id,
@@ -143,12 +131,10 @@ static struct rc read_paid(struct award_search *s, const struct query *q)
 {
 	const struct month_comparison *m = s->comparison;
 	const struct str_list *payees = &m->search->snapshot->participants.payees;
-	struct str_list keys = { .items = arena_alloc(q->arena,
-		                                      payees->count * sizeof(struct str)) };
+	struct str_list keys = { 0 };
 
-	for (; keys.count < payees->count; keys.count++)
-		keys.items[keys.count] =
-			key_name(KEY(KEY_BONUSES, payees->items[keys.count], m->month), q->arena);
+	FOR_EACH (const struct str, payee, *payees)
+		LIST_APPEND(q->arena, keys, key_name(KEY(KEY_BONUSES, *payee, m->month), q->arena));
 	TRY(shards_check(q, &commissions_worker, ALL_SHARDS));
 	TRY(records_each_member(&m->reader, "HSCAN", &keys, add_paid, s));
 	if (s->unreadable)
@@ -201,7 +187,7 @@ static struct rc add_item(const struct award_search *s, const struct award *awar
 			arena, "Contest %.*s for %.*s now gives %s %s, and the close paid %s.",
 			STR_ARG(id), STR_ARG(period), payee, due, paid);
 	}
-	item.cause = arena_join(&m->scratch, (struct str[]){ kind, STR(":"), id }, 3);
+	item.cause = arena_join(m->scratch, (struct str[]){ kind, STR(":"), id }, 3);
 	return comparison_add(m, item, &entry);
 }
 
@@ -209,7 +195,7 @@ struct rc compare_awards(struct month_comparison *m)
 {
 	const struct id_map *settlements = &m->search->snapshot->settlements;
 	const struct item_settlement *settled = settlements->items;
-	struct query q = query_on(m->reader.stored.reader, &m->scratch);
+	struct query q = query_on(m->reader.stored.reader, m->scratch);
 	struct award_search s = { m, ID_MAP(struct award, q.arena),
 		                  .incomplete = ID_MAP(struct str, q.arena) };
 	const struct award *all;

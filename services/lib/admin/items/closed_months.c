@@ -53,7 +53,7 @@ struct rc comparison_add(struct month_comparison *m, struct open_item item,
 	const struct reference_snapshot *snapshot = m->search->snapshot;
 	struct arena *arena = m->search->session->memory;
 	const struct item_settlement *settled =
-		open_item_settlement(snapshot, item.kind, item.key, &m->scratch);
+		open_item_settlement(snapshot, item.kind, item.key, m->scratch);
 	struct arrears *copy = arena_alloc(arena, sizeof(*copy));
 	unsigned listed = m->search->found->count;
 	struct item_settlement of_draw = {
@@ -79,9 +79,9 @@ struct rc comparison_add(struct month_comparison *m, struct open_item item,
 	     day = period_end(PERIOD_MONTH, day)) {
 		struct period_name month = period_of(PERIOD_MONTH, day);
 
-		LIST_APPEND(&m->scratch, keys,
+		LIST_APPEND(m->scratch, keys,
 		            key_name(KEY(KEY_BONUSES, entry->payee_id, period_str(&month)),
-		                     &m->scratch));
+		                     m->scratch));
 	}
 	return records_each_member(&m->reader, "HSCAN", &keys, add_adjustment, m);
 }
@@ -110,7 +110,7 @@ static struct rc read_late_changes(struct month_comparison *m, const struct work
                                    struct str prefix, struct id_map *out)
 {
 	int32_t open_day = reference_open_day(&m->search->snapshot->reference);
-	struct query q = query_on(m->reader.stored.reader, &m->scratch);
+	struct query q = query_on(m->reader.stored.reader, m->scratch);
 	struct str_list keys = { 0 };
 
 	for (int32_t day = open_day - 2 * YEAR_DAYS; day < open_day;
@@ -178,7 +178,7 @@ static struct rc compare_month(struct month_comparison *m, const struct id_map *
 	const struct reference_snapshot *snapshot = m->search->snapshot;
 	struct open_items *found = m->search->found;
 	uint64_t records =
-		reference_corrections_digest(&snapshot->reference, m->first_day, &m->scratch);
+		reference_corrections_digest(&snapshot->reference, m->first_day, m->scratch);
 	uint64_t events = events_digest(m, changes);
 	unsigned awards = count_decisions(m, LATE_AWARD), draws = count_decisions(m, LATE_DRAW),
 		 listed = found->count;
@@ -188,9 +188,8 @@ static struct rc compare_month(struct month_comparison *m, const struct id_map *
 	if (!was_compared(snapshot, digest))
 		TRY(calculate_again(m, records || draws));
 	found->has_final_awards = !awards && !events && found->count == listed;
-	if (found->count > listed)
-		return OK;
-	LIST_APPEND(m->search->session->memory, found->compared, digest);
+	if (found->count == listed)
+		LIST_APPEND(m->search->session->memory, found->compared, digest);
 	return OK;
 }
 
@@ -206,43 +205,32 @@ static bool pays_for_kpis(const struct reference *ref, struct arena *arena)
 	return false;
 }
 
-static struct rc compare_months(struct month_comparison *m)
-{
-	const struct reference_snapshot *snapshot = m->search->snapshot;
-	const struct reference *ref = &snapshot->reference;
-	struct id_map changes = ID_MAP(struct late_change, m->search->session->memory);
-
-	if (reference_store_has_awards(ref->store))
-		TRY(read_late_changes(m, &scoreboard_worker, STR(LATE_SALES), &changes));
-	if (pays_for_kpis(ref, &m->scratch))
-		TRY(read_late_changes(m, &campaigns_worker, STR(LATE_KPIS), &changes));
-	FOR_EACH_N (const struct month_closure, closed, snapshot->closed, snapshot->closed_count) {
-		struct period_name month = period_of(PERIOD_MONTH, closed->first_day);
-
-		m->search->found->has_final_awards = false;
-		if (!snapshot_compares_month(snapshot, closed->first_day))
-			continue;
-		arena_clear(&m->scratch);
-		m->first_day = closed->first_day;
-		m->month = arena_str(&m->scratch, period_str(&month));
-		TRY(compare_month(m, &changes));
-	}
-	return OK;
-}
-
 /* ---- the provider ------------------------------------------------------------ */
 
 static struct rc find(struct item_search *search)
 {
-	struct month_comparison m = { search, .reader.stored.reader = search->session->reader };
-	struct rc rc;
+	const struct reference_snapshot *snapshot = search->snapshot;
+	struct id_map changes = ID_MAP(struct late_change, search->session->memory);
+	SCOPED_ARENA(scratch, 65536);
+	struct month_comparison m = { search, .reader.stored.reader = search->session->reader,
+		                      .scratch = &scratch };
 
-	if (!search->snapshot->closed_count)
+	if (!snapshot->closed_count)
 		return OK;
-	arena_init(&m.scratch, 65536);
-	rc = compare_months(&m);
-	arena_release(&m.scratch);
-	return rc;
+	if (reference_store_has_awards(snapshot->reference.store))
+		TRY(read_late_changes(&m, &scoreboard_worker, STR(LATE_SALES), &changes));
+	if (pays_for_kpis(&snapshot->reference, &scratch))
+		TRY(read_late_changes(&m, &campaigns_worker, STR(LATE_KPIS), &changes));
+	FOR_EACH_N (const struct month_closure, closed, snapshot->closed, snapshot->closed_count) {
+		search->found->has_final_awards = false;
+		if (!snapshot_compares_month(snapshot, closed->first_day))
+			continue;
+		arena_clear(&scratch);
+		m.first_day = closed->first_day;
+		m.month = period_in_arena(PERIOD_MONTH, m.first_day, &scratch);
+		TRY(compare_month(&m, &changes));
+	}
+	return OK;
 }
 
 /* The worker pays the whole correction of a draw, so an adjustment offsets its dismissed part. */

@@ -35,7 +35,7 @@ struct month_comparison {
 	struct str month;
 	struct reference_store *store;
 	struct reference corrected;
-	struct arena scratch;
+	struct arena *scratch;
 };
 
 struct rc compare_awards(struct month_comparison *);

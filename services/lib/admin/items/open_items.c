@@ -146,20 +146,18 @@ static struct rc post_items(struct item_search search, struct str reason)
 static struct rc settle(struct session *session, const struct items_request *request,
                         enum item_decision decision, struct open_items *list)
 {
-	const struct open_item *end = list->items + list->count;
-
 	audit_describe(session->audit, "items",
 	               request->cause.ptr ? request->cause : list->items->subject,
 	               "Decision: %s, items: %u, reason: %.*s", item_decision_names[decision],
 	               list->count, STR_ARG(request->reason));
-	for (const struct open_item *item = list->items; item < end; item++)
+	FOR_EACH (const struct open_item, item, *list)
 		audit_describe(
 			session->audit, "items", item->subject, "Item %.*s of %.*s %.*s: %.*s",
 			STR_ARG(item->id), STR_ARG(list->currency),
 			STR_ARG(amount_text(session->memory, item->amount_minor, list->currency)),
 			STR_ARG(item->message));
 	TRY(session_begin(session, TRANSACTION_NAME, false, TRANSACTION_MS));
-	for (const struct open_item *item = list->items; item < end; item++) {
+	FOR_EACH (const struct open_item, item, *list) {
 		struct item_settled record = { .item_id = item->id,
 			                       .kind = str_from_c(item->kind),
 			                       .key = item->key,

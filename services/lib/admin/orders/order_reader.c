@@ -51,19 +51,31 @@ static int by_place(const void *left, const void *right)
 
 /* ---- by their ids ------------------------------------------------------------------------ */
 
-static struct redis_ask ask_of(struct str prefix, struct str id, struct arena *arena)
+/* Reads each order's document into values[i], and its archive offset into values[count + i]. Both
+ * keys are read in one transaction, because the order can be archived at any moment. */
+static struct rc read_keys(struct session *session, const struct fleet *fleet,
+                           const struct str *ids, unsigned count, struct meta_row *metas_out,
+                           struct arena *arena, struct redis_value *values)
 {
-	return (struct redis_ask){ arena_join(arena, (struct str[]){ prefix, id }, 2),
-		                   REDIS_STRING };
+	const struct entity *entity = orders_entity();
+	struct redis_ask *asks = arena_alloc(arena, 2 * (size_t)count * sizeof(*asks));
+
+	for (unsigned i = 0; i < 2 * count; i++) {
+		struct str key[] = { i < count ? entity->prefix : entity->archive_prefix,
+			             ids[i % count] };
+
+		asks[i] = (struct redis_ask){ arena_join(arena, key, 2), REDIS_STRING };
+	}
+	return redis_admin_read(session->redis, str_from_c(fleet->worker->topic),
+	                        metas_out ? fleet->partitions : 0, metas_out, asks, 2 * count,
+	                        arena, values);
 }
 
-/* Both keys are read in one transaction, because the order can be archived at any moment. */
 struct rc orders_read(struct session *session, const struct fleet *fleet, const struct str *ids,
                       unsigned count, struct meta_row *metas_out, struct arena *arena,
                       struct str *out)
 {
 	const struct entity *entity = orders_entity();
-	struct redis_ask *asks = arena_alloc(arena, 2 * (size_t)count * sizeof(*asks));
 	struct redis_value *values = arena_alloc(arena, 2 * (size_t)count * sizeof(*values));
 	struct archive_read {
 		struct archived at;
@@ -71,13 +83,7 @@ struct rc orders_read(struct session *session, const struct fleet *fleet, const 
 	} *reads = arena_alloc(arena, count * sizeof(*reads));
 	unsigned read_count = 0;
 
-	for (unsigned i = 0; i < count; i++) {
-		asks[i] = ask_of(entity->prefix, ids[i], arena);
-		asks[count + i] = ask_of(entity->archive_prefix, ids[i], arena);
-	}
-	TRY(redis_admin_read(session->redis, str_from_c(fleet->worker->topic),
-	                     metas_out ? fleet->partitions : 0, metas_out, asks, 2 * count, arena,
-	                     values));
+	TRY(read_keys(session, fleet, ids, count, metas_out, arena, values));
 	for (unsigned i = 0; i < count; i++) {
 		struct archived at = { ids[i], entity_partition(entity, ids[i], fleet->partitions),
 			               0 };
@@ -88,8 +94,8 @@ struct rc orders_read(struct session *session, const struct fleet *fleet, const 
 		TRY(offset_of(ids[i], values[count + i].items[0], &at.offset));
 		reads[read_count++] = (struct archive_read){ at, &out[i] };
 	}
-	if (read_count) /* In offset order, each archive record is fetched only once. */
-		SORT_N(reads, read_count, by_place);
+	/* In offset order, each archive record is fetched only once. */
+	SORT_N(reads, read_count, by_place);
 	for (unsigned i = 0; i < read_count; i++)
 		TRY(archive_reader_document(orders_archive(session), &reads[i].at, arena,
 		                            reads[i].document));
@@ -146,34 +152,31 @@ static struct rc take_name(void *self, struct str name)
 	return key_batch->count == KEYS_AT_ONCE ? read_batch(s, partition) : OK;
 }
 
-static struct rc scan_keys(struct scan *s)
+static struct rc scan_keys(struct session *session, const struct fleet *fleet, struct str prefix,
+                           order_fn *each, void *self)
 {
-	int32_t partitions = s->fleet->partitions;
+	struct scan s = { session, fleet, prefix, each, .self = self };
 	struct rc rc;
 
-	s->batches = memory_array((size_t)partitions, sizeof(*s->batches));
-	arena_init(&s->values, 1 << 20);
-	for (int32_t p = 0; p < partitions; p++)
-		arena_init(&s->batches[p].memory, 16384);
-	rc = redis_admin_scan_names(s->session->redis, s->prefix, take_name, s);
-	for (int32_t p = 0; p < partitions; p++) {
+	s.batches = memory_array((size_t)fleet->partitions, sizeof(*s.batches));
+	arena_init(&s.values, 1 << 20);
+	for (int32_t p = 0; p < fleet->partitions; p++)
+		arena_init(&s.batches[p].memory, 16384);
+	rc = redis_admin_scan_names(session->redis, prefix, take_name, &s);
+	for (int32_t p = 0; p < fleet->partitions; p++) {
 		if (rc_ok(rc))
-			rc = read_batch(s, p);
-		arena_release(&s->batches[p].memory);
+			rc = read_batch(&s, p);
+		arena_release(&s.batches[p].memory);
 	}
-	arena_release(&s->values);
-	free(s->batches);
+	arena_release(&s.values);
+	free(s.batches);
 	return rc;
 }
 
 struct rc orders_each(struct session *session, const struct fleet *fleet, order_fn *each,
                       void *self)
 {
-	return scan_keys(&(struct scan){ .session = session,
-	                                 .fleet = fleet,
-	                                 .prefix = orders_entity()->prefix,
-	                                 .each = each,
-	                                 .self = self });
+	return scan_keys(session, fleet, orders_entity()->prefix, each, self);
 }
 
 /* ---- those that are archived --------------------------------------------------------------- */
@@ -226,11 +229,7 @@ struct rc orders_archived(struct session *session, const struct fleet *fleet, in
 
 	*out = (struct archived_list){ .count = 0 };
 	TRY(offsets_since(session, fleet, since_ms, &listing.from));
-	TRY(scan_keys(&(struct scan){ .session = session,
-	                              .fleet = fleet,
-	                              .prefix = orders_entity()->archive_prefix,
-	                              .each = take_archived,
-	                              .self = &listing }));
+	TRY(scan_keys(session, fleet, orders_entity()->archive_prefix, take_archived, &listing));
 	sort_once(out);
 	return OK;
 }
@@ -268,27 +267,33 @@ static struct rc visit_once(void *self, int32_t partition, struct str id, struct
 	return is_first_visit(s, id) ? s->each(s->self, partition, id, document) : OK;
 }
 
+static struct rc visit_archived(struct session *session, const struct archived_list *list,
+                                order_fn *each, void *self)
+{
+	SCOPED_ARENA(scratch, 65536);
+	struct str document;
+
+	FOR_EACH (const struct archived, at, *list) {
+		arena_clear(&scratch);
+		TRY(archive_reader_document(orders_archive(session), at, &scratch, &document));
+		TRY(each(self, at->partition, at->id, document));
+	}
+	return OK;
+}
+
 /* The archive is listed first, so that an order that is restored during the scan is not missed. */
 static struct rc scan_each_once(struct session *session, const struct fleet *fleet,
                                 int64_t since_ms, order_fn *each, void *self)
 {
 	struct unique_scan s = { .session = session, .each = each, .self = self };
 	struct archived_list list;
-	SCOPED_ARENA(scratch, 65536);
 	struct rc rc;
 
 	TRY(orders_archived(session, fleet, since_ms, &list));
 	table_init(&s.seen);
 	rc = orders_each(session, fleet, visit_once, &s);
-	for (size_t i = 0; i < list.count && rc_ok(rc); i++) {
-		const struct archived *at = &list.items[i];
-		struct str document;
-
-		arena_clear(&scratch);
-		rc = archive_reader_document(orders_archive(session), at, &scratch, &document);
-		if (rc_ok(rc))
-			rc = visit_once(&s, at->partition, at->id, document);
-	}
+	if (rc_ok(rc))
+		rc = visit_archived(session, &list, visit_once, &s);
 	table_release(&s.seen);
 	return rc;
 }
@@ -306,18 +311,12 @@ struct range_read {
 static struct rc read_ids(struct range_read *r, const struct str *ids, unsigned count)
 {
 	const struct entity *entity = orders_entity();
-	struct redis_ask asks[2 * KEYS_AT_ONCE];
 	struct redis_value values[2 * KEYS_AT_ONCE];
 
 	if (count == 0)
 		return OK;
 	arena_clear(&r->batch_memory);
-	for (unsigned i = 0; i < count; i++) {
-		asks[i] = ask_of(entity->prefix, ids[i], &r->batch_memory);
-		asks[count + i] = ask_of(entity->archive_prefix, ids[i], &r->batch_memory);
-	}
-	TRY(redis_admin_read(r->visits.session->redis, str_from_c(r->fleet->worker->topic), 0, NULL,
-	                     asks, 2 * count, &r->batch_memory, values));
+	TRY(read_keys(r->visits.session, r->fleet, ids, count, NULL, &r->batch_memory, values));
 	for (unsigned i = 0; i < count; i++) {
 		int32_t partition = entity_partition(entity, ids[i], r->fleet->partitions);
 
@@ -360,15 +359,7 @@ static struct rc read_range(struct range_read *r, struct order_range range)
 	for (int64_t day = range.from_ms / MS_PER_DAY; day * MS_PER_DAY < range.end_ms; day++)
 		TRY(read_day(r, (int32_t)day));
 	sort_once(list);
-	FOR_EACH (const struct archived, at, *list) {
-		struct str document;
-
-		arena_clear(&r->batch_memory);
-		TRY(archive_reader_document(orders_archive(session), at, &r->batch_memory,
-		                            &document));
-		TRY(r->visits.each(r->visits.self, at->partition, at->id, document));
-	}
-	return OK;
+	return visit_archived(session, list, r->visits.each, r->visits.self);
 }
 
 struct rc orders_each_between(struct session *session, const struct fleet *fleet,

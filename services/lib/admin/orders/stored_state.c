@@ -82,6 +82,11 @@ struct rc stored_state_use(struct session *session, struct preview_options *sett
 	return OK;
 }
 
+void preview_cleanup(struct preview **preview)
+{
+	preview_free(*preview);
+}
+
 void stored_state_hide_awards(struct preview_options *settings)
 {
 	((struct stored_state *)settings->state.self)->hides_awards = true;

@@ -186,10 +186,9 @@ static void put_target(const struct change_report *t, const struct target_define
 {
 	bool first = true;
 
-	for (uint32_t i = 0; i < now->rows.count; i++) {
-		const struct target_defined_row *row = &now->rows.items[i],
-						*old = target_find_row(was, row->measure,
-		                                                       row->year);
+	FOR_EACH (const struct target_defined_row, row, now->rows) {
+		const struct target_defined_row *old =
+			target_find_row(was, row->measure, row->year);
 
 		if (target_has_row(was, row))
 			continue;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/publish/closed_month_check.h"
 
-#include "common/host/connection.h"
 #include "common/reference/corrected.h"
 #include "common/reference/pay_rules.h"
 #include "services/lib/admin/publish/pay_preview.h"
@@ -68,9 +67,7 @@ struct rc closed_month_check(struct reference_set *set)
 
 	if (session->in_memory || !set->changed || !catalog_has_closed_months(set->catalog))
 		return OK;
-	TRY(snapshot_read(session->cluster,
-	                  connection_topic(session->config, "reference", session->memory),
-	                  &snapshot));
+	TRY(snapshot_read(session->cluster, session->reference_topic, &snapshot));
 	add_records(set, false, snapshot->store);
 	if (uses_targets(snapshot->store))
 		add_records(set, true, snapshot->store);

@@ -13,10 +13,9 @@ static void note_event(void *found, const struct message *message)
 /* Reads in steps, because a partition that has events usually has one near its start. */
 static struct rc find_event(struct session *session, const struct fleet *fleet, bool *found)
 {
-	struct log_span *spans =
-		arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(*spans));
+	struct log_span *spans;
 
-	TRY(kafka_cluster_spans(session->cluster, fleet->topic, fleet->partitions, spans));
+	TRY(session_spans(session, fleet, &spans));
 	for (int32_t p = 0; p < fleet->partitions; p++) {
 		*found |= spans[p].start > 0; /* Deleted records may have been events. */
 		for (int64_t at = 0; !*found && at < spans[p].end; at += SCAN_RECORDS) {

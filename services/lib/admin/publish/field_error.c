@@ -157,13 +157,12 @@ static bool matches_schema(const struct record_type *type, const json_t *data)
 bool field_error_put(const struct record_type *type, const json_t *data, const struct fault *fault,
                      struct buf *out)
 {
-	struct str path = str_from_c(fault->path);
+	struct str path = str_without_prefix(str_from_c(fault->path), STR("/data"));
 	const struct field *field;
 	const json_t *record = data;
 	char *value;
 	bool in_list;
 
-	path = str_without_prefix(path, STR("/data"));
 	field = fault->reason == REASON_MISSING_FIELD ? NULL
 	                                              : find_field(type, path, &data, &in_list);
 	value = field ? json_dumps(data, JSON_ENCODE_ANY | JSON_COMPACT) : NULL;
@@ -184,10 +183,9 @@ bool field_error_put(const struct record_type *type, const json_t *data, const s
 void field_error_add(const struct record_type *type, const json_t *data, const struct fault *fault,
                      struct str where, struct findings *findings)
 {
-	struct str path = str_from_c(fault->path);
+	struct str path = str_without_prefix(str_from_c(fault->path), STR("/data"));
 	SCOPED_BUF(message);
 
-	path = str_without_prefix(path, STR("/data"));
 	if (!field_error_put(type, data, fault, &message))
 		buf_put(&message, str_from_c(reason_description(fault->reason)));
 	findings_error(findings, where, "%.*s: %.*s", STR_ARG(path), STR_ARG(buf_str(&message)));

@@ -66,7 +66,7 @@ static void note_order(void *self, const struct recalculated_order *order)
 
 static int32_t day_of(const struct reference_store *store, int64_t at_ms)
 {
-	struct reference ref = { .store = store, .pin = reference_store_newest_end(store) };
+	struct reference ref = newest_reference(store, 0);
 
 	return zone_day(reference_zone(&ref, at_ms), at_ms);
 }
@@ -83,8 +83,7 @@ static struct rc start(const struct reference_set *set, const struct reference_s
                        struct preview_base base, struct close_preview *out)
 {
 	struct close_preview_request request = {
-		.reference = { store, reference_store_newest_end(store),
-		               commissions_worker.logic_version },
+		.reference = newest_reference(store, commissions_worker.logic_version),
 		.first_day = period_first_day(PERIOD_MONTH, day_of(store, set->now_ms)),
 		.now_ms = set->now_ms,
 		.reader = set->session->reader,

@@ -39,7 +39,7 @@ static bool can_change_windows(const struct reference_set *set)
 static struct changed_windows find_new(const struct reference_set *set,
                                        struct reference_store *store, struct reference *proposed)
 {
-	struct reference published = { .store = store, .pin = reference_store_newest_end(store) };
+	struct reference published = newest_reference(store, 0);
 	int32_t open_day = reference_open_day(&published);
 	struct arena *arena = set->session->memory;
 	struct changed_windows list;
@@ -47,7 +47,7 @@ static struct changed_windows find_new(const struct reference_set *set,
 	unsigned kept = 0;
 
 	pay_preview_add_records(&set->document, store);
-	*proposed = (struct reference){ .store = store, .pin = reference_store_newest_end(store) };
+	*proposed = newest_reference(store, 0);
 	if (open_day == INT32_MIN)
 		open_day = zone_day(reference_zone(proposed, set->now_ms), set->now_ms) -
 		           UNCLOSED_DAYS;
@@ -60,8 +60,9 @@ static struct changed_windows find_new(const struct reference_set *set,
 	return list;
 }
 
-static struct rc add_warnings(struct reference_set *set, struct reference_store *store)
+static struct rc add_warnings(struct reference_set *set)
 {
+	SCOPED_STORE(store);
 	struct query q = session_query(set->session);
 	struct changed_windows list;
 	struct reference proposed;
@@ -80,15 +81,11 @@ static struct rc add_warnings(struct reference_set *set, struct reference_store 
 
 void plan_change_check(struct reference_set *set)
 {
-	struct reference_store *store;
-
 	if (set->session->in_memory || !can_change_windows(set))
 		return;
-	store = reference_store_new();
-	if (!rc_ok(add_warnings(set, store)))
+	if (!rc_ok(add_warnings(set)))
 		findings_warning(&set->findings, STR(""),
 		                 "the change may restart or reprice an open window, but the totals "
 		                 "cannot be read: %s",
 		                 rc_text());
-	reference_store_free(store);
 }

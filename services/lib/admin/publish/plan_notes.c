@@ -123,10 +123,9 @@ static void put_conditions(const struct notes *t, const struct plan_defined_comp
 struct str plan_notes(const struct plan_defined *plan, const struct plan_defined *previous,
                       struct str currency, struct arena *arena)
 {
-	struct buf out;
+	struct buf out = { .arena = arena };
 	const struct notes notes = { currency, arena, &out };
 
-	buf_init(&out, arena);
 	for (uint32_t i = 0; i < plan->components.count; i++)
 		put_conditions(&notes, &plan->components.items[i]);
 	put_examples(&notes, plan, STR("collected"));

@@ -345,16 +345,13 @@ static void check_test(const struct record_check *c)
 	char path[40];
 
 	if (!rule->kind.ptr || !rule->period.ptr || !rule->measure.ptr || !rule->has_limit)
-		RECORD_ERROR(c,
-		             "%s: absent; a test needs scope, period, measure and "
-		             "limit",
+		RECORD_ERROR(c, "%s: absent; a test needs scope, period, measure and limit",
 		             !rule->kind.ptr      ? "/scope"
 		             : !rule->period.ptr  ? "/period"
 		             : !rule->measure.ptr ? "/measure"
 		                                  : "/limit");
 	if (rule->has_sample && !rule->of.items)
-		RECORD_ERROR(c, "/sample: it is compared with the sum of /of, which is "
-		                "absent");
+		RECORD_ERROR(c, "/sample: it is compared with the sum of /of, which is absent");
 	check_measure(c, "/measure", rule->measure);
 	for (uint32_t i = 0; rule->of.items && i < rule->of.count; i++) {
 		snprintf(path, sizeof(path), "/of/%u", i);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/publish/record_table.h"
 
+#include "common/base/compare.h"
 #include "common/base/must.h"
 #include "common/base/timestamp.h"
 #include "common/domain/kpi.h"
@@ -175,29 +176,22 @@ static struct str string_text(const struct record_table *t, const struct field *
 struct str record_table_value(const struct record_table *t, const struct record_type *type,
                               const void *record, const struct field *field)
 {
-	const char *name = arena_printf(t->memory, "%.*s", STR_ARG(field->name)).ptr;
-	const char *place = (const char *)record + field->offset;
+	const char *name = field->name.ptr;
+	const void *place = (const char *)record + field->offset;
 	char date[10], when[24];
-	bool has = true, is;
 	int64_t value;
-	int32_t day;
 
 	if (field->kind == FIELD_STRING)
 		return string_text(t, field, record_str(type, record, name));
 	if (field->kind == FIELD_STRINGS)
-		return list_text(t, (const void *)place);
-	if (field->has >= 0)
-		memcpy(&has, (const char *)record + field->has, sizeof(has));
-	if (!has)
+		return list_text(t, place);
+	if (field->has >= 0 && !((const bool *)record)[field->has])
 		return str_of(NULL, 0);
-	if (field->kind == FIELD_BOOL) {
-		memcpy(&is, place, sizeof(is));
-		return is ? STR("true") : STR("false");
-	}
-	if (field->kind == FIELD_DATE) {
-		memcpy(&day, place, sizeof(day));
-		return arena_str(t->memory, str_of(date, date_format(day, date)));
-	}
+	if (field->kind == FIELD_BOOL)
+		return *(const bool *)place ? STR("true") : STR("false");
+	if (field->kind == FIELD_DATE)
+		return arena_str(t->memory,
+		                 str_of(date, date_format(*(const int32_t *)place, date)));
 	value = record_int(type, record, name, 0);
 	if (field->kind == FIELD_TIME)
 		return arena_str(t->memory, str_of(when, zone_history_when(t->zones, value, when)));
@@ -387,8 +381,7 @@ void record_table_text(const struct record_table *t, struct buf *out)
 			continue;
 		widths[i] = width_of(t->columns[i]);
 		for (unsigned n = 0; n < t->count; n++)
-			if (width_of(t->lines[n][i]) > widths[i])
-				widths[i] = width_of(t->lines[n][i]);
+			widths[i] = MAX(widths[i], width_of(t->lines[n][i]));
 	}
 	put_text_line(t, t->columns, widths, out);
 	for (unsigned i = 0; i < t->count; i++)

@@ -9,30 +9,21 @@
 /* The search reads one key per payee and month, so it covers only this many closed months. */
 #define MAX_MONTHS 60
 
-struct search {
-	struct session *session;
-	const struct reference *ref;
-	struct str_list payees;
-	struct arena scratch;
-};
-
-static struct rc search_month(struct search *s, int32_t first_day, struct repricings *out)
+static struct rc search_month(struct session *session, const struct reference *ref,
+                              struct str_list payees, int32_t first_day, struct repricings *out)
 {
-	struct str month = period_in_arena(PERIOD_MONTH, first_day, s->session->memory);
-	struct query q = query_on(s->session->reader, &s->scratch);
-	const struct totals **totals =
-		arena_alloc(q.arena, s->payees.count * sizeof(struct totals *));
+	struct str month = period_in_arena(PERIOD_MONTH, first_day, session->memory);
+	SCOPED_ARENA(scratch, 65536);
+	struct query q = query_on(session->reader, &scratch);
+	const struct totals **totals = arena_alloc(q.arena, payees.count * sizeof(struct totals *));
 
-	for (uint32_t i = 0; i < s->payees.count; i++)
-		totals[i] = QUERY_RECORD(&q, totals, KEY(KEY_TOTALS, s->payees.items[i], month));
+	for (uint32_t i = 0; i < payees.count; i++)
+		totals[i] = QUERY_RECORD(&q, totals, KEY(KEY_TOTALS, payees.items[i], month));
 	TRY(query_run(&q));
-	for (uint32_t i = 0; i < s->payees.count; i++) {
-		if (!reprice_is_needed(s->ref, s->payees.items[i], first_day, totals[i]))
-			continue;
-		ARENA_APPEND(s->session->memory, *out,
-		             (struct reprice){ s->payees.items[i], month, s->ref->pin });
-	}
-	arena_clear(&s->scratch);
+	for (uint32_t i = 0; i < payees.count; i++)
+		if (reprice_is_needed(ref, payees.items[i], first_day, totals[i]))
+			ARENA_APPEND(session->memory, *out,
+			             (struct reprice){ payees.items[i], month, ref->pin });
 	return OK;
 }
 
@@ -40,25 +31,22 @@ struct rc closed_windows_find(struct session *session, const struct reference *r
                               const struct order_filter *filter, struct repricings *out)
 {
 	struct str payee_id = filter->payee_id;
-	struct search s = { session, ref, .payees = { .items = &payee_id, .count = 1 } };
+	struct str_list payees = { .items = &payee_id, .count = 1 };
 	int32_t day = reference_open_day(ref);
-	struct rc rc = OK;
 
 	if (day == INT32_MIN || !reference_has_components(ref))
 		return OK;
 	if (!payee_id.ptr)
-		s.payees = reference_participants(ref, session->memory).payees;
-	arena_init(&s.scratch, 65536);
-	for (unsigned i = 0; i < MAX_MONTHS && rc_ok(rc); i++) {
+		payees = reference_participants(ref, session->memory).payees;
+	for (unsigned i = 0; i < MAX_MONTHS; i++) {
 		day = period_first_day(PERIOD_MONTH, day - 1);
 		if (day < reference_payable_day(ref) ||
 		    reference_month_end_ms(ref, day) <= filter->since_ms)
 			break;
 		if (reference_month_end_ms(ref, day - 1) < filter->until_ms)
-			rc = search_month(&s, day, out);
+			TRY(search_month(session, ref, payees, day, out));
 	}
-	arena_release(&s.scratch);
-	return rc;
+	return OK;
 }
 
 struct rc closed_windows_send(struct session *session, const struct fleet *commissions,

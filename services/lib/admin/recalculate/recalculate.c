@@ -29,7 +29,7 @@ struct run {
 	struct reference_store *store;
 	struct reference reference;
 	struct order_filter filter;
-	struct arena scratch;
+	struct arena *scratch;
 	enum reason rejection; /* The reason why tally-commissions would reject an entry. */
 	struct str *found;     /* The IDs of the orders that need a control record. */
 	size_t found_count, found_capacity;
@@ -83,8 +83,7 @@ static struct rc prepare(struct run *r)
 		TRY(progress_check_whole(r->session, &r->commissions));
 	}
 	TRY(reference_read(r->session, r->store));
-	r->reference = (struct reference){ r->store, reference_store_newest_end(r->store),
-		                           r->fleet.worker->logic_version };
+	r->reference = newest_reference(r->store, r->fleet.worker->logic_version);
 	if (r->reference.pin < 0)
 		return rc_fail(RC_NOT_FOUND, "no reference data is published");
 	if (r->request->customers && !reference_counts_customers(&r->reference))
@@ -99,17 +98,17 @@ static void add_found(struct run *r, struct str order_id)
 {
 	struct arena *memory = r->session->memory;
 
-	ARENA_ROOM(memory, r->found, r->found_count, r->found_capacity);
-	r->found[r->found_count++] = arena_str(memory, order_id);
+	ARENA_APPEND_N(memory, r->found, r->found_count, r->found_capacity,
+	               arena_str(memory, order_id));
 }
 
 /* Finds or adds the row that the names identify, and replaces the names with lasting copies. */
 static void *row_of(struct run *r, struct id_map *rows, struct str *names, unsigned count)
 {
 	struct str *row, rest;
-	struct buf key = { .arena = &r->scratch };
+	struct buf key = { .arena = r->scratch };
 
-	arena_clear(&r->scratch);
+	arena_clear(r->scratch);
 	for (unsigned i = 0; i < count; i++) {
 		buf_put(&key, names[i]);
 		buf_put_char(&key, '\0');
@@ -245,8 +244,8 @@ static struct rc count_purchase(void *self, int32_t partition, struct str id, st
 	struct order order;
 
 	(void)partition;
-	arena_clear(&r->scratch);
-	if (!data_decode(&order_type, document, &order, &r->scratch) || !order.has_created_ms ||
+	arena_clear(r->scratch);
+	if (!data_decode(&order_type, document, &order, r->scratch) || !order.has_created_ms ||
 	    order.created_ms < r->filter.since_ms || order.created_ms >= r->filter.until_ms)
 		return OK;
 	r->result->orders++;
@@ -388,17 +387,11 @@ static struct rc recalculate(struct run *r)
 struct rc recalculate_orders(struct session *session, const struct recalculate_request *request,
                              struct recalculate_result *out)
 {
-	struct run r = { .session = session,
-		         .request = request,
-		         .result = out,
-		         .store = reference_store_new() };
-	struct rc rc;
+	SCOPED_ARENA(scratch, 65536);
+	SCOPED_STORE(store);
+	struct run r = { session, request, out, .store = store, .scratch = &scratch };
 
 	*out = (struct recalculate_result){ .carryovers = ID_MAP(struct carryover, session->memory),
 		                            .moves = ID_MAP(struct team_move, session->memory) };
-	arena_init(&r.scratch, 65536);
-	rc = recalculate(&r);
-	arena_release(&r.scratch);
-	reference_store_free(r.store);
-	return rc;
+	return recalculate(&r);
 }

@@ -13,38 +13,39 @@ static bool has_manager(const struct order_split *split, struct str payee_id)
 	       str_eq(split->region_manager_id, payee_id);
 }
 
+static bool manages_any(const struct order *order, struct str payee_id)
+{
+	FOR_EACH (const struct order_split, split, order->splits)
+		if (has_manager(split, payee_id))
+			return true;
+	for (uint32_t i = 0; i < order->overlays.count; i++) {
+		struct order_split overlay = overlay_terms(&order->overlays.items[i]);
+
+		if (has_manager(&overlay, payee_id))
+			return true;
+	}
+	return false;
+}
+
 /* `now` holds the recalculated splits, so that the filter also matches a new manager. */
 static bool has_payee(const struct order *order, const struct order_split *now,
                       const struct order_filter *filter)
 {
 	struct str id = filter->payee_id;
 
-	for (uint32_t i = 0; i < order->splits.count; i++)
-		if (str_eq(order->splits.items[i].payee_id, id) ||
-		    has_manager(&order->splits.items[i], id) ||
-		    (filter->units && has_manager(&now[i], id)))
+	for (uint32_t i = 0; filter->units && i < order->splits.count; i++)
+		if (has_manager(&now[i], id))
 			return true;
-	for (uint32_t i = 0; i < order->overlays.count; i++) {
-		struct order_split overlay = overlay_terms(&order->overlays.items[i]);
-
-		if (str_eq(overlay.payee_id, id) || has_manager(&overlay, id))
-			return true;
-	}
-	return order->partner_id.ptr && str_eq(payee_partner(id), order->partner_id);
+	return FIND_BY(order->splits, payee_id, id) || FIND_BY(order->overlays, payee_id, id) ||
+	       manages_any(order, id) ||
+	       (order->partner_id.ptr && str_eq(payee_partner(id), order->partner_id));
 }
 
-static bool has_plan(const struct order *order, struct str plan_id)
+static bool has_plan(const struct order *order, struct str id)
 {
-	for (uint32_t i = 0; i < order->splits.count; i++)
-		if (str_eq(order->splits.items[i].plan_id, plan_id))
-			return true;
-	for (uint32_t i = 0; i < order->managers.count; i++)
-		if (str_eq(order->managers.items[i].plan_id, plan_id))
-			return true;
-	for (uint32_t i = 0; i < order->overlays.count; i++)
-		if (str_eq(order->overlays.items[i].plan_id, plan_id))
-			return true;
-	return order->partner && str_eq(order->partner->plan_id, plan_id);
+	return FIND_BY(order->splits, plan_id, id) || FIND_BY(order->managers, plan_id, id) ||
+	       FIND_BY(order->overlays, plan_id, id) ||
+	       (order->partner && str_eq(order->partner->plan_id, id));
 }
 
 /* Only a recalculation shows whether the terms of these payees have changed. */
@@ -114,20 +115,6 @@ enum terms terms_classify(const struct order *order, const struct order_filter *
 	if (*reason != REASON_NONE)
 		return TERMS_UNRATED;
 	return other ? TERMS_CHANGED : TERMS_SAME;
-}
-
-static bool manages_any(const struct order *order, struct str payee_id)
-{
-	for (uint32_t i = 0; i < order->splits.count; i++)
-		if (has_manager(&order->splits.items[i], payee_id))
-			return true;
-	for (uint32_t i = 0; i < order->overlays.count; i++) {
-		struct order_split overlay = overlay_terms(&order->overlays.items[i]);
-
-		if (has_manager(&overlay, payee_id))
-			return true;
-	}
-	return false;
 }
 
 /* Ignores managers whose sellers were all removed from the order by an amendment. */

@@ -151,14 +151,13 @@ struct rc backfill_run(struct backfill *b)
 {
 	const struct fleet *fleet = b->fleet;
 	struct session *session = b->session;
-	struct log_span *spans =
-		arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(*spans));
+	struct log_span *spans;
 
 	session_notify(session, "logic advance: replaying %s to recover old event IDs",
 	               fleet->topic);
 	/* The second pass catches up with the log, which keeps the final transaction short. */
 	for (int pass = 0; pass < 2; pass++) {
-		TRY(kafka_cluster_spans(session->cluster, fleet->topic, fleet->partitions, spans));
+		TRY(session_spans(session, fleet, &spans));
 		if (pass == 0)
 			TRY(begin_shards(b, spans));
 		for (int32_t p = 0; p < fleet->partitions; p++)
@@ -200,14 +199,14 @@ struct rc backfill_check(struct session *session, const struct fleet *fleet, int
 {
 	size_t count = (size_t)fleet->partitions;
 	struct committed *cursors = arena_alloc(session->memory, count * sizeof(*cursors));
-	struct log_span *spans = arena_alloc(session->memory, count * sizeof(*spans));
+	struct log_span *spans;
 	struct cursor_metadata metadata;
 
 	if (!is_needed(fleet->worker, from, to))
 		return OK;
 	TRY(kafka_cluster_committed(session->cluster, fleet->group, fleet->topic, fleet->partitions,
 	                            session->memory, cursors));
-	TRY(kafka_cluster_spans(session->cluster, fleet->topic, fleet->partitions, spans));
+	TRY(session_spans(session, fleet, &spans));
 	for (size_t p = 0; p < count; p++)
 		if (cursors[p].exists && cursor_metadata_parse(cursors[p].metadata, &metadata) &&
 		    spans[p].start > metadata.origin)

@@ -79,13 +79,11 @@ static struct rc add_key(void *self, struct str name)
 /* Skips the orders of an earlier call, and those whose archive record was deleted. */
 static struct rc add_archived_orders(struct build *b)
 {
-	const struct fleet *fleet = b->fleet;
-	struct log_span *spans =
-		arena_alloc(b->session->memory, (size_t)fleet->partitions * sizeof(*spans));
+	struct log_span *spans;
 	struct archived_list list;
 
-	TRY(kafka_cluster_spans(b->session->cluster, fleet->topic, fleet->partitions, spans));
-	TRY(orders_archived(b->session, fleet, 0, &list));
+	TRY(session_spans(b->session, b->fleet, &spans));
+	TRY(orders_archived(b->session, b->fleet, 0, &list));
 	FOR_EACH (const struct archived, at, list)
 		if (at->offset >= spans[at->partition].start &&
 		    at->offset >= b->archived_end[at->partition])

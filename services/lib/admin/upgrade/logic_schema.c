@@ -72,20 +72,16 @@ struct rc schema_preserve(struct session *session, const struct worker *worker,
 {
 	struct tallyworks_schema_selected record = { .worker = str_from_c(worker->name),
 		                                     .version = active_version };
-	struct reference_store *store;
+	SCOPED_STORE(store);
 	struct reference latest;
-	struct rc rc;
 
 	if (!active_version || !schema_fields_after(worker, active_version, session->memory).count)
 		return OK;
-	store = reference_store_new();
-	rc = reference_read(session, store);
-	latest = (struct reference){ store, reference_store_newest_end(store),
-		                     worker->logic_version };
+	TRY(reference_read(session, store));
+	latest = newest_reference(store, worker->logic_version);
 	/* An installation without reference data has no producers yet. */
-	if (rc_ok(rc) && latest.pin >= 0 &&
+	if (latest.pin >= 0 &&
 	    reference_schema_version(&latest, worker->name, record.source) > active_version)
-		rc = schema_select(session, &record);
-	reference_store_free(store);
-	return rc;
+		return schema_select(session, &record);
+	return OK;
 }
