@@ -4,42 +4,28 @@
 #include "services/lib/admin/actions/adjust.h"
 #include "services/lib/pay/payroll.h"
 
-static struct rc read_request(yyjson_val *body, struct adjust_request *out)
-{
-	static const struct body_member members[] = {
-		{ "adjustment_id", YYJSON_TYPE_STR, true },
-		{ "payee_id", YYJSON_TYPE_STR, true },
-		{ "month", YYJSON_TYPE_STR, true },
-		{ "amount", YYJSON_TYPE_STR, true },
-		{ "reason", YYJSON_TYPE_STR, true },
-		{ "commission_id", YYJSON_TYPE_STR, false },
-		{ "outside_draw", YYJSON_TYPE_BOOL, false },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ NULL, 0, false },
-	};
-
-	*out = (struct adjust_request){ .adjustment_id = document_text(body, "adjustment_id"),
-		                        .payee_id = document_text(body, "payee_id"),
-		                        .reason = document_text(body, "reason"),
-		                        .commission_id = document_text(body, "commission_id"),
-		                        .typed_amount = document_text(body, "amount"),
-		                        .has_month = true,
-		                        .preview = body_flag(body, "dry_run"),
-		                        .outside_draw = body_flag(body, "outside_draw"),
-		                        .wait = true,
-		                        .timeout_ms = OPERATION_TIMEOUT_MS };
-	TRY(body_check(body, members));
-	return month_argument(document_text(body, "month").ptr, &out->first_day);
-}
-
 static struct rc run_adjustment(struct operation *op)
 {
-	struct adjust_request request;
+	struct adjust_request request = { .has_month = true,
+		                          .wait = true,
+		                          .timeout_ms = OPERATION_TIMEOUT_MS };
+	struct str month, name;
+	const struct body_member members[] = {
+		{ "adjustment_id", .text = &request.adjustment_id, .required = true },
+		{ "payee_id", .text = &request.payee_id, .required = true },
+		{ "month", .text = &month, .required = true },
+		{ "amount", .text = &request.typed_amount, .required = true },
+		{ "reason", .text = &request.reason, .required = true },
+		{ "commission_id", .text = &request.commission_id },
+		{ "outside_draw", .flag = &request.outside_draw },
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ 0 },
+	};
 	struct adjust_result result;
 	struct json *j = &op->json;
-	struct str name;
 
-	TRY(read_request(op->body, &request));
+	TRY(body_read(op->body, members));
+	TRY(month_argument(month.ptr, &request.first_day));
 	request.author_payee_id = str_from_c(op->request->actor_payee_id);
 	TRY(adjust_pay(&op->session, &request, &result));
 	name = reference_name(&op->session.snapshot->reference, STR("payee"), request.payee_id);

@@ -5,16 +5,15 @@
 
 struct rc view_amount(struct view *v)
 {
-	static const struct body_member members[] = { { "text", YYJSON_TYPE_STR, true },
-		                                      { NULL, 0, false } };
+	struct str text;
+	const struct body_member members[] = { { "text", .text = &text, .required = true }, { 0 } };
 	struct str currency = snapshot_currency(v->snapshot, snapshot_today(v->snapshot));
-	yyjson_val *body = document_parse(v->body, v->arena);
 	int64_t amount_minor;
 
 	if (!v->snapshot->loaded)
 		return view_missing_reference(v);
-	if (!rc_ok(body_check(body, members)) ||
-	    !rc_ok(adjust_parse_amount(document_text(body, "text"), currency, &amount_minor)))
+	if (!rc_ok(body_read(document_parse(v->body, v->arena), members)) ||
+	    !rc_ok(adjust_parse_amount(text, currency, &amount_minor)))
 		return view_problem(v, 400, "Not a valid request", "%s", rc_text());
 	json_put_i64(&v->json, "amount", amount_minor);
 	return OK;

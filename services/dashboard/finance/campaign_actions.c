@@ -12,29 +12,28 @@
 
 static struct rc run_action(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "campaign_id", YYJSON_TYPE_STR, true },
-		{ "action", YYJSON_TYPE_STR, true },
-		{ "since", YYJSON_TYPE_STR, true },
-		{ "reason", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
-	};
-	struct str action = document_text(op->body, "action"), status;
-	struct str reason = document_text(op->body, "reason");
 	struct campaign_action_request request = {
-		.campaign_id = document_text(op->body, "campaign_id"),
-		.reason = reason.len ? reason : str_of(NULL, 0),
 		.user = { str_from_c(op->request->actor_payee_id), op->request->is_finance },
 		.timeout_ms = OPERATION_TIMEOUT_MS,
 	};
+	struct str action, since, status;
+	const struct body_member members[] = {
+		{ "campaign_id", .text = &request.campaign_id, .required = true },
+		{ "action", .text = &action, .required = true },
+		{ "since", .text = &since, .required = true },
+		{ "reason", .text = &request.reason },
+		{ 0 },
+	};
 
-	TRY(body_check(op->body, members));
+	TRY(body_read(op->body, members));
+	if (!request.reason.len)
+		request.reason.ptr = NULL;
 	while (!str_eq_c(action, campaign_action_name(request.action)))
 		if (++request.action == CAMPAIGN_ACTIONS)
 			return rc_fail(
 				RC_USAGE,
 				"action must be submit, approve, reject, start, pause or end");
-	if (!timestamp_parse(document_text(op->body, "since"), &request.since_ms))
+	if (!timestamp_parse(since, &request.since_ms))
 		return rc_fail(RC_USAGE, "since must be the timestamp from the list of campaigns");
 	TRY(campaign_action_apply(&op->session, &request, &status));
 	json_put_str(&op->json, "campaign_status", status);

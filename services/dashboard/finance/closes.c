@@ -22,31 +22,24 @@ static void put_result(struct json *j, const struct close_result *result)
 
 static struct rc run_close(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "month", YYJSON_TYPE_STR, true },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ "expect_revenue", YYJSON_TYPE_STR, false },
-		{ "expect_collected", YYJSON_TYPE_STR, false },
-		{ "accept_difference", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
-	};
-	struct str month = document_text(op->body, "month");
-	struct str digest = document_text(op->body, "digest");
 	/* An empty digest matches no preview, so it can only finish an interrupted close. */
-	struct close_request request = {
-		.timeout_ms = OPERATION_TIMEOUT_MS,
-		.preview = body_flag(op->body, "dry_run"),
-		.confirmed_digest = digest.ptr ? digest : STR(""),
-		.expected_revenue = document_text(op->body, "expect_revenue"),
-		.expected_collected = document_text(op->body, "expect_collected"),
-		.difference_reason = document_text(op->body, "accept_difference"),
+	struct close_request request = { .timeout_ms = OPERATION_TIMEOUT_MS,
+		                         .confirmed_digest = STR("") };
+	struct str month;
+	const struct body_member members[] = {
+		{ "month", .text = &month, .required = true },
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ "digest", .text = &request.confirmed_digest },
+		{ "expect_revenue", .text = &request.expected_revenue },
+		{ "expect_collected", .text = &request.expected_collected },
+		{ "accept_difference", .text = &request.difference_reason },
+		{ 0 },
 	};
 	const struct reference_snapshot *snapshot;
 	struct close_result result;
 	struct payroll payroll;
 
-	TRY(body_check(op->body, members));
+	TRY(body_read(op->body, members));
 	TRY(month_argument(month.ptr, &request.first_day));
 	TRY(session_snapshot(&op->session, &snapshot));
 	TRY(close_period(&op->session, &request, &result));

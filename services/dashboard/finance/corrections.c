@@ -7,13 +7,6 @@
 
 #define ORDERS_PER_SECOND 2000
 
-static struct correction_request correction_of(yyjson_val *body)
-{
-	return (struct correction_request){ .preview = body_flag(body, "dry_run"),
-		                            .confirmed_digest = document_text(body, "digest"),
-		                            .timeout_ms = OPERATION_TIMEOUT_MS };
-}
-
 static void put_correction(struct json *j, const struct correction_result *result)
 {
 	json_put_i64(j, "changed", result->changed);
@@ -24,42 +17,39 @@ static void put_correction(struct json *j, const struct correction_result *resul
 static struct rc read_splits(yyjson_val *list, struct arena *arena,
                              struct order_created_split_list *out)
 {
-	static const struct body_member members[] = {
-		{ "payee_id", YYJSON_TYPE_STR, true },
-		{ "weight", YYJSON_TYPE_NUM, true },
-		{ NULL, 0, false },
+	struct order_created_split seller = { 0 };
+	const struct body_member members[] = {
+		{ "payee_id", .text = &seller.payee_id, .required = true },
+		{ "weight", .type = YYJSON_TYPE_NUM, .required = true },
+		{ 0 },
 	};
 
 	for (size_t i = 0; i < yyjson_arr_size(list); i++) {
 		yyjson_val *split = yyjson_arr_get(list, i);
-		int64_t weight = yyjson_get_sint(yyjson_obj_get(split, "weight"));
 
-		TRY(rc_within(body_check(split, members), "seller %zu", i + 1));
-		if (weight <= 0)
+		TRY(rc_within(body_read(split, members), "seller %zu", i + 1));
+		seller.weight = yyjson_get_sint(yyjson_obj_get(split, "weight"));
+		if (seller.weight <= 0)
 			return rc_fail(RC_USAGE, "seller %zu: weight must be a positive integer",
 			               i + 1);
-		LIST_APPEND(
-			arena, *out,
-			(struct order_created_split){ .payee_id = document_text(split, "payee_id"),
-		                                      .weight = weight });
+		LIST_APPEND(arena, *out, seller);
 	}
 	return OK;
 }
 
 static struct rc run_reassignment(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "order_id", YYJSON_TYPE_STR, true },
-		{ "splits", YYJSON_TYPE_ARR, true },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
+	struct reassign_request request = { .correction.timeout_ms = OPERATION_TIMEOUT_MS };
+	const struct body_member members[] = {
+		{ "order_id", .text = &request.order_id, .required = true },
+		{ "splits", .type = YYJSON_TYPE_ARR, .required = true },
+		{ "dry_run", .flag = &request.correction.preview, .required = true },
+		{ "digest", .text = &request.correction.confirmed_digest },
+		{ 0 },
 	};
-	struct reassign_request request = { .correction = correction_of(op->body),
-		                            .order_id = document_text(op->body, "order_id") };
 	struct correction_result result;
 
-	TRY(body_check_confirmed(op->body, members));
+	TRY(body_read_confirmed(op->body, members));
 	TRY(read_splits(yyjson_obj_get(op->body, "splits"), &op->arena, &request.splits));
 	TRY(reassign_order(&op->session, &request, &result));
 	put_correction(&op->json, &result);
@@ -77,23 +67,17 @@ static void put_unrated(struct json *j, const struct recalculate_result *result)
 
 static struct rc run_recalculation(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "since", YYJSON_TYPE_STR, true },
-		{ "units", YYJSON_TYPE_BOOL, false },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
-	};
-	struct recalculate_request request = {
-		.since = document_text(op->body, "since"),
-		.units = body_flag(op->body, "units"),
-		.orders_per_second = ORDERS_PER_SECOND,
-		.preview = body_flag(op->body, "dry_run"),
-		.confirmed_digest = document_text(op->body, "digest"),
+	struct recalculate_request request = { .orders_per_second = ORDERS_PER_SECOND };
+	const struct body_member members[] = {
+		{ "since", .text = &request.since, .required = true },
+		{ "units", .flag = &request.units },
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ "digest", .text = &request.confirmed_digest },
+		{ 0 },
 	};
 	struct recalculate_result result;
 
-	TRY(body_check_confirmed(op->body, members));
+	TRY(body_read_confirmed(op->body, members));
 	TRY(correction_wait(&op->session, OPERATION_TIMEOUT_MS));
 	audit_describe(op->session.audit, "recalculate", request.since, "Orders since %s%s",
 	               request.since.ptr, request.units ? ", including their teams" : "");
@@ -109,15 +93,15 @@ static struct rc run_recalculation(struct operation *op)
 
 static struct rc run_retry(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
+	struct correction_request request = { .timeout_ms = OPERATION_TIMEOUT_MS };
+	const struct body_member members[] = {
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ "digest", .text = &request.confirmed_digest },
+		{ 0 },
 	};
-	struct correction_request request = correction_of(op->body);
 	struct retry_result result;
 
-	TRY(body_check_confirmed(op->body, members));
+	TRY(body_read_confirmed(op->body, members));
 	TRY(retry_orders(&op->session, &request, &result));
 	put_correction(&op->json, &result.correction);
 	json_put_i64(&op->json, "remaining", result.remaining);

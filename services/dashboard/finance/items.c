@@ -20,24 +20,20 @@ static struct rc run_listing(struct operation *op)
 
 static struct rc run_decision(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "decision", YYJSON_TYPE_STR, true },
-		{ "reason", YYJSON_TYPE_STR, true },
-		{ "item_id", YYJSON_TYPE_STR, false },
-		{ "cause", YYJSON_TYPE_STR, false },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
+	struct str id = { 0 };
+	struct items_request request = { .ids.items = &id };
+	const struct body_member members[] = {
+		{ "decision", .text = &request.decision, .required = true },
+		{ "reason", .text = &request.reason, .required = true },
+		{ "item_id", .text = &id },
+		{ "cause", .text = &request.cause },
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ "digest", .text = &request.confirmed_digest },
+		{ 0 },
 	};
-	struct str id = document_text(op->body, "item_id");
-	struct items_request request = { .ids = { .items = &id, .count = id.ptr != NULL },
-		                         .cause = document_text(op->body, "cause"),
-		                         .decision = document_text(op->body, "decision"),
-		                         .reason = document_text(op->body, "reason"),
-		                         .preview = body_flag(op->body, "dry_run"),
-		                         .confirmed_digest = document_text(op->body, "digest") };
 
-	TRY(body_check_confirmed(op->body, members));
+	TRY(body_read_confirmed(op->body, members));
+	request.ids.count = id.ptr != NULL;
 	return run_request(op, request);
 }
 

@@ -11,18 +11,21 @@
 
 static struct rc read_change(struct operation *op, struct login_change *out)
 {
-	static const struct body_member members[] = {
-		{ "login", YYJSON_TYPE_STR, true },   { "payee_id", YYJSON_TYPE_STR, true },
-		{ "role", YYJSON_TYPE_STR, true },    { "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false }, { NULL, 0, false },
+	struct str login, role;
+	const struct body_member members[] = {
+		{ "login", .text = &login, .required = true },
+		{ "payee_id", .text = &out->payee_id, .required = true },
+		{ "role", .text = &role, .required = true },
+		{ "dry_run", .type = YYJSON_TYPE_BOOL, .required = true },
+		{ "digest", .type = YYJSON_TYPE_STR },
+		{ 0 },
 	};
-	struct str login = document_text(op->body, "login"), role = document_text(op->body, "role");
-	bool valid = login.len && login.len <= MAX_LOGIN_BYTES && !strchr("=+-@", login.ptr[0]);
+	bool valid;
 
-	*out = (struct login_change){ login_normalize(login, &op->arena),
-		                      document_text(op->body, "payee_id"),
-		                      str_eq_c(role, "none") ? str_of(NULL, 0) : role };
-	TRY(body_check_confirmed(op->body, members));
+	TRY(body_read_confirmed(op->body, members));
+	out->login = login_normalize(login, &op->arena);
+	out->role = str_eq_c(role, "none") ? str_of(NULL, 0) : role;
+	valid = login.len && login.len <= MAX_LOGIN_BYTES && !strchr("=+-@", login.ptr[0]);
 	for (size_t i = 0; i < login.len; i++)
 		valid &= (unsigned char)login.ptr[i] > ' ';
 	if (!valid)
@@ -60,7 +63,7 @@ static struct rc change_login(struct operation *op, struct users_editor *editor,
 		return rc_fail(RC_REFUSED,
 		               "this login belongs to somebody else: remove it there first");
 	digest_add(&digest, description);
-	if (changed && !body_flag(op->body, "dry_run")) {
+	if (changed && yyjson_is_false(yyjson_obj_get(op->body, "dry_run"))) {
 		TRY(digest_check(document_text(op->body, "digest"), digest));
 		audit_describe(op->session.audit, "login", change->payee_id, "%s", description.ptr);
 		TRY(audit_start(op->session.audit));

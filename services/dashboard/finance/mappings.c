@@ -5,15 +5,14 @@
 
 static struct rc run_save(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "name", YYJSON_TYPE_STR, true },
-		{ "mapping", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
+	struct mapping_saved record = { 0 };
+	const struct body_member members[] = {
+		{ "name", .text = &record.name, .required = true },
+		{ "mapping", .text = &record.mapping },
+		{ 0 },
 	};
-	struct mapping_saved record = { .name = document_text(op->body, "name"),
-		                        .mapping = document_text(op->body, "mapping") };
 
-	TRY(body_check(op->body, members));
+	TRY(body_read(op->body, members));
 	TRY(save_named_mapping(&op->session, &record));
 	json_put_str(&op->json, "name", record.name);
 	return OK;

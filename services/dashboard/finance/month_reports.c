@@ -16,7 +16,6 @@
 
 struct month_report {
 	struct operation *op;
-	view_fn *view;
 	const struct reference_snapshot *snapshot;
 	bool closed;
 	struct close_preview preview;
@@ -95,9 +94,9 @@ static struct rc put_report(struct month_report *r, struct json *j)
 	TRY(read_statements(r));
 	audit_describe(session->audit, "payroll", period_str(&month), "Exported the %s %s",
 	               r->closed ? "final" : "preliminary",
-	               r->view == view_journal ? "accrual journal" : "statement totals");
+	               r->op->request->is_journal ? "accrual journal" : "statement totals");
 	TRY(audit_start_offline(session->audit));
-	if (r->view == view_journal)
+	if (r->op->request->is_journal)
 		put_journal(r, j);
 	else
 		TRY(statement_totals_put(session, first_day, &r->payroll, j));
@@ -122,9 +121,9 @@ static struct rc put_file(struct month_report *r)
 	return OK;
 }
 
-static struct rc run_report(struct operation *op, view_fn *view)
+static struct rc run_report(struct operation *op)
 {
-	struct month_report report = { .op = op, .view = view };
+	struct month_report report = { .op = op };
 	struct rc rc = op->request->format == FORMAT_JSON ? put_report(&report, &op->json)
 	                                                  : put_file(&report);
 
@@ -132,22 +131,14 @@ static struct rc run_report(struct operation *op, view_fn *view)
 	return rc;
 }
 
-static struct rc run_statement_totals(struct operation *op)
-{
-	return run_report(op, view_statement_totals);
-}
-
-static struct rc run_journal(struct operation *op)
-{
-	return run_report(op, view_journal);
-}
-
 struct rc view_statement_totals(struct view *v)
 {
-	return operation_defer(v, run_statement_totals);
+	return operation_defer(v, run_report);
 }
 
 struct rc view_journal(struct view *v)
 {
-	return operation_defer(v, run_journal);
+	TRY(operation_defer(v, run_report));
+	v->operation->is_journal = true;
+	return OK;
 }

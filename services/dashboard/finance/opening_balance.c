@@ -29,18 +29,19 @@ static struct rc send_count(struct session *session, const struct balance_counte
 
 static struct rc run_balance(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "partner_id", YYJSON_TYPE_STR, true },
-		{ "amount", YYJSON_TYPE_STR, true },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ NULL, 0, false },
+	struct str id, amount, currency;
+	bool preview;
+	const struct body_member members[] = {
+		{ "partner_id", .text = &id, .required = true },
+		{ "amount", .text = &amount, .required = true },
+		{ "dry_run", .flag = &preview, .required = true },
+		{ 0 },
 	};
-	struct str id = document_text(op->body, "partner_id"), currency;
 	const struct reference_snapshot *snapshot;
 	struct balance_counted count = { 0 };
 	int64_t limit;
 
-	TRY(body_check(op->body, members));
+	TRY(body_read(op->body, members));
 	TRY(session_snapshot(&op->session, &snapshot));
 	currency = snapshot_currency(snapshot, snapshot_today(snapshot));
 	limit = reference_bound(&snapshot->reference, BALANCE_ACCOUNT, id, letter_now_ms());
@@ -48,9 +49,9 @@ static struct rc run_balance(struct operation *op)
 		return rc_fail(RC_REFUSED,
 		               "partner %.*s has no account: set its credit limit first",
 		               STR_ARG(id));
-	TRY(adjust_parse_amount(document_text(op->body, "amount"), currency, &count.amount));
+	TRY(adjust_parse_amount(amount, currency, &count.amount));
 	count.balance_id = arena_printf(&op->arena, "partner:%.*s", STR_ARG(id));
-	if (!body_flag(op->body, "dry_run"))
+	if (!preview)
 		TRY(send_count(&op->session, &count,
 		               amount_text(&op->arena, count.amount, currency)));
 	json_put_str(&op->json, "partner_id", id);

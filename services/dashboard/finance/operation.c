@@ -8,23 +8,30 @@
 
 /* ---- the request ---- */
 
-static struct rc check_value(const struct body_member *member, yyjson_val *value)
+static struct rc read_value(const struct body_member *member, yyjson_val *value)
 {
+	yyjson_type type = member->text   ? YYJSON_TYPE_STR
+	                   : member->flag ? YYJSON_TYPE_BOOL
+	                                  : member->type;
 	struct str text = document_string(value);
 
-	if (yyjson_get_type(value) != member->type)
+	if (yyjson_get_type(value) != type)
 		return rc_fail(RC_USAGE, "%s must be %s", member->name,
-		               member->type == YYJSON_TYPE_STR    ? "a string"
-		               : member->type == YYJSON_TYPE_NUM  ? "a number"
-		               : member->type == YYJSON_TYPE_BOOL ? "true or false"
-		               : member->type == YYJSON_TYPE_OBJ  ? "an object"
-		                                                  : "an array");
+		               type == YYJSON_TYPE_STR    ? "a string"
+		               : type == YYJSON_TYPE_NUM  ? "a number"
+		               : type == YYJSON_TYPE_BOOL ? "true or false"
+		               : type == YYJSON_TYPE_OBJ  ? "an object"
+		                                          : "an array");
 	if (text.ptr && strlen(text.ptr) != text.len)
 		return rc_fail(RC_USAGE, "%s contains a NUL character", member->name);
+	if (member->text)
+		*member->text = text;
+	if (member->flag)
+		*member->flag = yyjson_get_bool(value);
 	return OK;
 }
 
-struct rc body_check(yyjson_val *object, const struct body_member *members)
+struct rc body_read(yyjson_val *object, const struct body_member *members)
 {
 	const struct body_member *member;
 	yyjson_val *key, *value;
@@ -39,7 +46,7 @@ struct rc body_check(yyjson_val *object, const struct body_member *members)
 		if (!member->name || yyjson_obj_get(object, member->name) != value)
 			return rc_fail(RC_USAGE, "the member \"%.64s\" is unknown or repeated",
 			               yyjson_get_str(key));
-		TRY(check_value(member, value));
+		TRY(read_value(member, value));
 	}
 	for (member = members; member->name; member++)
 		if (member->required && !yyjson_obj_get(object, member->name))
@@ -47,15 +54,15 @@ struct rc body_check(yyjson_val *object, const struct body_member *members)
 	return OK;
 }
 
-bool body_flag(yyjson_val *object, const char *name)
+static bool is_dry_run(yyjson_val *object)
 {
-	return yyjson_is_true(yyjson_obj_get(object, name));
+	return yyjson_is_true(yyjson_obj_get(object, "dry_run"));
 }
 
-struct rc body_check_confirmed(yyjson_val *object, const struct body_member *members)
+struct rc body_read_confirmed(yyjson_val *object, const struct body_member *members)
 {
-	TRY(body_check(object, members));
-	if (!body_flag(object, "dry_run") && !document_text(object, "digest").ptr)
+	TRY(body_read(object, members));
+	if (!is_dry_run(object) && !document_text(object, "digest").ptr)
 		return rc_fail(RC_USAGE, "digest is required: request a dry run first");
 	return OK;
 }
@@ -113,7 +120,7 @@ static void replace_invalid_utf8(struct buf *text)
  * does not undo the operation, and the watch then reads the data later. */
 static void refresh_reference(struct operation *op, struct watch *watch)
 {
-	if (watch && op->body && !body_flag(op->body, "dry_run"))
+	if (watch && op->body && !is_dry_run(op->body))
 		(void)watch_read_reference(
 			watch, op->session.cluster,
 			connection_topic(op->session.config, "reference", &op->arena));

@@ -39,6 +39,7 @@ struct operation_request {
 	enum format format;
 	const struct export_layout *layout;
 	bool partners, chinese;
+	bool is_journal; /* The accrual journal is requested instead of the payments. */
 	bool is_finance; /* This is set only for campaign actions. */
 	struct audit_actor actor;
 	union {
@@ -66,16 +67,18 @@ void operation_run(const struct config *, struct watch *, const struct operation
 /* The function of a payroll_translator whose `self` is the operation (payroll_download.c). */
 struct str payroll_in_chinese(void *self, struct str english);
 
+/* A member of a request's body. Exactly one of `text`, `flag` and `type` is set. */
 struct body_member {
 	const char *name; /* NULL ends a list. */
-	yyjson_type type;
+	struct str *text;
+	bool *flag;
+	yyjson_type type; /* A member with a type is checked, but is not stored. */
 	bool required;
 };
-/* Fails with RC_USAGE if a member is unknown, repeated, missing or of the wrong type. Strings that
- * pass this check contain no NUL and end with one. */
-struct rc body_check(yyjson_val *object, const struct body_member *);
-bool body_flag(yyjson_val *object, const char *name);
-/* Does what body_check() does, and also requires `digest` unless `dry_run` is true. */
-struct rc body_check_confirmed(yyjson_val *object, const struct body_member *);
+/* Stores the members that are present. Strings contain no NUL and end with one. Fails with RC_USAGE
+ * if a member is unknown, repeated, missing or of the wrong type. */
+struct rc body_read(yyjson_val *object, const struct body_member *);
+/* Does the same, and also requires `digest` unless `dry_run` is true. */
+struct rc body_read_confirmed(yyjson_val *object, const struct body_member *);
 
 #endif

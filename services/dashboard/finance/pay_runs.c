@@ -6,24 +6,22 @@
 
 static struct rc make_run(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "run_id", YYJSON_TYPE_STR, true },
-		{ "draw_share", YYJSON_TYPE_STR, false },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ "accept_changes", YYJSON_TYPE_BOOL, false },
-		{ NULL, 0, false },
+	struct pay_run_request request = { .timeout_ms = OPERATION_TIMEOUT_MS };
+	bool accepts_changes = false;
+	const struct body_member members[] = {
+		{ "run_id", .text = &request.run_id, .required = true },
+		{ "draw_share", .text = &request.draw_share },
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ "digest", .text = &request.confirmed_digest },
+		{ "accept_changes", .flag = &accepts_changes },
+		{ 0 },
 	};
-	struct pay_run_request request = { .run_id = document_text(op->body, "run_id"),
-		                           .draw_share = document_text(op->body, "draw_share"),
-		                           .preview = body_flag(op->body, "dry_run"),
-		                           .timeout_ms = OPERATION_TIMEOUT_MS };
 	struct pay_run_result result;
 
-	TRY(body_check_confirmed(op->body, members));
+	TRY(body_read_confirmed(op->body, members));
 	/* In a busy company, a new sale outdates every preview of the current month. */
-	if (!body_flag(op->body, "accept_changes"))
-		request.confirmed_digest = document_text(op->body, "digest");
+	if (accepts_changes)
+		request.confirmed_digest = str_of(NULL, 0);
 	TRY(pay_run(&op->session, &request, &result));
 	pay_run_put_json(&result, &op->session.snapshot->reference, &op->json);
 	return OK;
@@ -45,17 +43,19 @@ struct rc view_pay_runs(struct view *v)
 	return OK;
 }
 
-static struct rc download(struct operation *op, enum advances_file kind)
+static struct rc download(struct operation *op)
 {
+	enum advances_file kind = op->request->is_journal ? ADVANCES_JOURNAL
+	                          : op->request->partners ? ADVANCES_OF_PARTNERS
+	                                                  : ADVANCES_OF_PEOPLE;
 	struct pay_run_request request = { .run_id = str_from_c(op->request->run_id),
 		                           .export_only = true,
 		                           .timeout_ms = OPERATION_TIMEOUT_MS };
 	struct pay_run_result result;
 	const struct payroll_translator chinese = { payroll_in_chinese, op };
-	struct buf file;
+	struct buf file = { .arena = &op->arena };
 	struct table_writer writer = { .out = &file, .arena = &op->arena };
 
-	buf_init(&file, &op->arena);
 	TRY(pay_run(&op->session, &request, &result));
 	advances_write(&(struct advances_export){ &op->session.snapshot->reference, &result.run,
 	                                          &result.advances, kind,
@@ -67,22 +67,13 @@ static struct rc download(struct operation *op, enum advances_file kind)
 	return OK;
 }
 
-static struct rc download_payments(struct operation *op)
-{
-	return download(op, op->request->partners ? ADVANCES_OF_PARTNERS : ADVANCES_OF_PEOPLE);
-}
-
-static struct rc download_journal(struct operation *op)
-{
-	return download(op, ADVANCES_JOURNAL);
-}
-
-static struct rc defer_download(struct view *v, operation_fn *run)
+static struct rc defer_download(struct view *v, bool is_journal)
 {
 	if (v->route->format == FORMAT_JSON)
 		return view_problem(v, 400, "Not a valid request",
 		                    "format is required: csv or xlsx");
-	TRY(operation_defer(v, run));
+	TRY(operation_defer(v, download));
+	v->operation->is_journal = is_journal;
 	if (v->route->id.len < sizeof(v->operation->run_id))
 		memcpy(v->operation->run_id, v->route->id.ptr, v->route->id.len);
 	return OK;
@@ -90,10 +81,10 @@ static struct rc defer_download(struct view *v, operation_fn *run)
 
 struct rc view_pay_run_file(struct view *v)
 {
-	return defer_download(v, download_payments);
+	return defer_download(v, false);
 }
 
 struct rc view_pay_run_journal(struct view *v)
 {
-	return defer_download(v, download_journal);
+	return defer_download(v, true);
 }

@@ -17,16 +17,16 @@ static struct rc read_request(struct view *v, struct plan_defined_component *com
                               struct example_input *input)
 {
 	static const struct body_member members[] = {
-		{ "component", YYJSON_TYPE_OBJ, true },
-		{ "total", YYJSON_TYPE_NUM, false },
-		{ "target", YYJSON_TYPE_NUM, false },
-		{ "target_pay", YYJSON_TYPE_NUM, false },
-		{ NULL, 0, false },
+		{ "component", .type = YYJSON_TYPE_OBJ, .required = true },
+		{ "total", .type = YYJSON_TYPE_NUM },
+		{ "target", .type = YYJSON_TYPE_NUM },
+		{ "target_pay", .type = YYJSON_TYPE_NUM },
+		{ 0 },
 	};
 	yyjson_val *body = document_parse(v->body, v->arena);
 	struct fault fault;
 
-	TRY(body_check(body, members));
+	TRY(body_read(body, members));
 	if (!record_decode(&plan_defined_component_type, yyjson_obj_get(body, "component"),
 	                   STR("/component"), component, v->arena, &fault))
 		return rc_fail(RC_USAGE, "%s is missing or invalid", fault.path);

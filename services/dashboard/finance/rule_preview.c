@@ -31,16 +31,16 @@ struct candidate {
 /* The sheet is read exactly as it will be when it is published. */
 static struct rc read_rule(struct view *v, struct preview *p)
 {
-	static const struct body_member members[] = { { "sheet", YYJSON_TYPE_STR, true },
-		                                      { NULL, 0, false } };
-	yyjson_val *body = document_parse(v->body, v->arena);
+	struct str sheet;
+	const struct body_member members[] = { { "sheet", .text = &sheet, .required = true },
+		                               { 0 } };
 	struct document document;
 	SCOPED_FINDINGS(findings);
 
-	TRY(body_check(body, members));
+	TRY(body_read(document_parse(v->body, v->arena), members));
 	document_init(&document);
 	document.tables.currency = p->currency;
-	document_add_upload(&document, "rule.form", document_text(body, "sheet"), &findings);
+	document_add_upload(&document, "rule.form", sheet, &findings);
 	document_decode(&document, &(struct zone_history){ 0 }, &findings);
 	if (!findings.error_count && document.count == 1 &&
 	    definition_type(document.definitions) == &rule_defined_type)

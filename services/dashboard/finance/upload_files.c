@@ -44,10 +44,11 @@ static struct rc decode(struct str encoded, struct upload_size *size, struct are
 struct rc upload_files_read(yyjson_val *list, unsigned max_mib, struct arena *arena,
                             struct upload_files *out)
 {
-	static const struct body_member members[] = {
-		{ "name", YYJSON_TYPE_STR, true },
-		{ "content", YYJSON_TYPE_STR, true },
-		{ NULL, 0, false },
+	struct str name, content;
+	const struct body_member members[] = {
+		{ "name", .text = &name, .required = true },
+		{ "content", .text = &content, .required = true },
+		{ 0 },
 	};
 	struct upload_size size = { .max_bytes = (size_t)max_mib << 20 };
 
@@ -55,19 +56,14 @@ struct rc upload_files_read(yyjson_val *list, unsigned max_mib, struct arena *ar
 	if (out->count == 0 || out->count > UPLOAD_MAX_FILES)
 		return rc_fail(RC_USAGE, "an upload must have 1 to %d files", UPLOAD_MAX_FILES);
 	for (unsigned i = 0; i < out->count; i++) {
-		yyjson_val *file = yyjson_arr_get(list, i);
-		struct str name = document_text(file, "name");
-
-		TRY(rc_within(body_check(file, members), "file %u", i + 1));
+		TRY(rc_within(body_read(yyjson_arr_get(list, i), members), "file %u", i + 1));
 		if (!is_file_name(name))
 			return rc_fail(
 				RC_USAGE,
 				"a file name must have 1 to %d bytes and no control characters",
 				UPLOAD_MAX_NAME_BYTES);
 		out->names[i] = name.ptr;
-		TRY(rc_within(
-			decode(document_text(file, "content"), &size, arena, &out->contents[i]),
-			"%s", name.ptr));
+		TRY(rc_within(decode(content, &size, arena, &out->contents[i]), "%s", name.ptr));
 	}
 	return OK;
 }

@@ -12,26 +12,6 @@
 #include "services/lib/table/decimal.h"
 #include "services/lib/table/plan_format.h"
 
-struct upload {
-	struct upload_files files;
-	bool preview;
-	struct str digest;
-	const char *encoding;
-	enum date_order dates;
-};
-
-static struct rc read_upload(struct operation *op, const struct body_member *members,
-                             unsigned max_mib, struct upload *out)
-{
-	*out = (struct upload){ .preview = body_flag(op->body, "dry_run"),
-		                .digest = document_text(op->body, "digest"),
-		                .encoding = document_text(op->body, "encoding").ptr };
-	TRY(body_check_confirmed(op->body, members));
-	TRY(date_order_read(document_text(op->body, "dates").ptr, &out->dates));
-	return upload_files_read(yyjson_obj_get(op->body, "files"), max_mib, &op->arena,
-	                         &out->files);
-}
-
 /* The lists of findings are truncated, so the counts are reported too. */
 static void put_review(struct json *j, struct str changes, const struct findings *findings)
 {
@@ -42,33 +22,33 @@ static void put_review(struct json *j, struct str changes, const struct findings
 
 static struct rc run_reference(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "files", YYJSON_TYPE_ARR, true },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ "encoding", YYJSON_TYPE_STR, false },
-		{ "dates", YYJSON_TYPE_STR, false },
-		{ "force", YYJSON_TYPE_BOOL, false },
-		{ "latest_format", YYJSON_TYPE_BOOL, false },
-		{ NULL, 0, false },
+	struct upload_files upload;
+	struct publish_request request = { .files = upload.names,
+		                           .contents = upload.contents,
+		                           .with_pay = true,
+		                           .detailed_changes = true };
+	struct str encoding = { 0 }, dates = { 0 };
+	bool latest_format = false;
+	const struct body_member members[] = {
+		{ "files", .type = YYJSON_TYPE_ARR, .required = true },
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ "digest", .text = &request.confirmed_digest },
+		{ "encoding", .text = &encoding },
+		{ "dates", .text = &dates },
+		{ "force", .flag = &request.force },
+		{ "latest_format", .flag = &latest_format },
+		{ 0 },
 	};
-	struct publish_request request;
 	struct publication result;
-	struct upload upload;
 	struct rc rc;
 
-	TRY(read_upload(op, members, UPLOAD_MAX_REFERENCE_MIB, &upload));
-	request = (struct publish_request){ .files = upload.files.names,
-		                            .contents = upload.files.contents,
-		                            .file_count = upload.files.count,
-		                            .encoding = upload.encoding,
-		                            .dates = upload.dates,
-		                            .force = body_flag(op->body, "force"),
-		                            .preview = upload.preview,
-		                            .confirmed_digest = upload.digest,
-		                            .with_pay = true,
-		                            .detailed_changes = true };
-	if (body_flag(op->body, "latest_format"))
+	TRY(body_read_confirmed(op->body, members));
+	TRY(date_order_read(dates.ptr, &request.dates));
+	TRY(upload_files_read(yyjson_obj_get(op->body, "files"), UPLOAD_MAX_REFERENCE_MIB,
+	                      &op->arena, &upload));
+	request.file_count = upload.count;
+	request.encoding = encoding.ptr;
+	if (latest_format)
 		request.format = PLAN_FORMAT_LATEST;
 	rc = publish_reference(&op->session, &request, &result);
 	findings_put_json(&result.findings, &op->json);
@@ -101,74 +81,59 @@ static struct rc run_import(struct operation *op, const struct import_request *r
 
 static struct rc import_upload(struct operation *op, bool marketing_only)
 {
-	static const struct body_member members[] = {
-		{ "files", YYJSON_TYPE_ARR, true },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ "encoding", YYJSON_TYPE_STR, false },
-		{ "dates", YYJSON_TYPE_STR, false },
-		{ "decimal", YYJSON_TYPE_STR, false },
-		{ "mapping", YYJSON_TYPE_STR, false },
-		{ "skip_invalid", YYJSON_TYPE_BOOL, false },
-		{ "answers", YYJSON_TYPE_STR, false },
-		{ "review", YYJSON_TYPE_BOOL, false },
-		{ "covers", YYJSON_TYPE_STR, false },
-		{ "conflicts", YYJSON_TYPE_STR, false },
-		{ "missing", YYJSON_TYPE_STR, false },
-		{ "exports", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
-	};
-	struct str mapping = document_text(op->body, "mapping");
-	struct str builtin = import_builtin_mapping(mapping);
 	struct import_file files[UPLOAD_MAX_FILES];
-	struct import_request request;
-	struct upload upload;
+	struct import_request request = { .files = files,
+		                          .marketing_only = marketing_only,
+		                          .timeout_ms = OPERATION_TIMEOUT_MS };
+	struct str encoding = { 0 }, dates = { 0 }, decimal = { 0 }, answers = { 0 }, builtin;
+	const struct body_member members[] = {
+		{ "files", .type = YYJSON_TYPE_ARR, .required = true },
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ "digest", .text = &request.confirmed_digest },
+		{ "encoding", .text = &encoding },
+		{ "dates", .text = &dates },
+		{ "decimal", .text = &decimal },
+		{ "mapping", .text = &request.mapping.content },
+		{ "skip_invalid", .flag = &request.skip_invalid },
+		{ "answers", .text = &answers },
+		{ "review", .flag = &request.shows_review },
+		{ "covers", .text = &request.covers },
+		{ "conflicts", .text = &request.conflicts },
+		{ "missing", .text = &request.missing },
+		{ "exports", .text = &request.exports },
+		{ 0 },
+	};
+	struct upload_files upload;
 
-	TRY(read_upload(op, members, UPLOAD_MAX_SALES_MIB, &upload));
-	for (unsigned i = 0; i < upload.files.count; i++)
-		files[i] = (struct import_file){ upload.files.names[i], upload.files.contents[i] };
-	request = (struct import_request){ .files = files,
-		                           .file_count = upload.files.count,
-		                           .marketing_only = marketing_only,
-		                           .offers_columns =
-		                                   yyjson_obj_get(op->body, "answers") != NULL,
-		                           .mapping.content = builtin.ptr ? builtin : mapping,
-		                           .encoding = upload.encoding,
-		                           .dates = upload.dates,
-		                           .shows_review = body_flag(op->body, "review"),
-		                           .covers = document_text(op->body, "covers"),
-		                           .conflicts = document_text(op->body, "conflicts"),
-		                           .missing = document_text(op->body, "missing"),
-		                           .exports = document_text(op->body, "exports"),
-		                           .skip_invalid = body_flag(op->body, "skip_invalid"),
-		                           .preview = upload.preview,
-		                           .confirmed_digest = upload.digest,
-		                           .timeout_ms = OPERATION_TIMEOUT_MS };
-	request.offers_columns |= request.shows_review;
-	*(request.shows_review ? &request.review_answers : &request.answers) =
-		document_text(op->body, "answers");
-	TRY(decimal_separator_read(document_text(op->body, "decimal").ptr,
-	                           &request.decimal_separator));
+	TRY(body_read_confirmed(op->body, members));
+	TRY(date_order_read(dates.ptr, &request.dates));
+	TRY(upload_files_read(yyjson_obj_get(op->body, "files"), UPLOAD_MAX_SALES_MIB, &op->arena,
+	                      &upload));
+	request.file_count = upload.count;
+	request.encoding = encoding.ptr;
+	for (unsigned i = 0; i < upload.count; i++)
+		files[i] = (struct import_file){ upload.names[i], upload.contents[i] };
+	builtin = import_builtin_mapping(request.mapping.content);
+	if (builtin.ptr)
+		request.mapping.content = builtin;
+	request.offers_columns = answers.ptr || request.shows_review;
+	*(request.shows_review ? &request.review_answers : &request.answers) = answers;
+	TRY(decimal_separator_read(decimal.ptr, &request.decimal_separator));
 	return run_import(op, &request);
 }
 
 static struct rc run_undo(struct operation *op)
 {
-	static const struct body_member members[] = {
-		{ "source", YYJSON_TYPE_STR, true },
-		{ "dry_run", YYJSON_TYPE_BOOL, true },
-		{ "digest", YYJSON_TYPE_STR, false },
-		{ "conflicts", YYJSON_TYPE_STR, false },
-		{ NULL, 0, false },
+	struct import_request request = { .undo = true, .timeout_ms = OPERATION_TIMEOUT_MS };
+	const struct body_member members[] = {
+		{ "source", .text = &request.undo_source, .required = true },
+		{ "dry_run", .flag = &request.preview, .required = true },
+		{ "digest", .text = &request.confirmed_digest },
+		{ "conflicts", .text = &request.conflicts },
+		{ 0 },
 	};
-	struct import_request request = { .undo = true,
-		                          .undo_source = document_text(op->body, "source"),
-		                          .conflicts = document_text(op->body, "conflicts"),
-		                          .preview = body_flag(op->body, "dry_run"),
-		                          .confirmed_digest = document_text(op->body, "digest"),
-		                          .timeout_ms = OPERATION_TIMEOUT_MS };
 
-	TRY(body_check_confirmed(op->body, members));
+	TRY(body_read_confirmed(op->body, members));
 	return run_import(op, &request);
 }
 
