@@ -29,6 +29,7 @@ enum route_flag {
 	ROUTE_STREAM = 1 << 18,
 	ROUTE_POST = 1 << 19, /* The route accepts POST as well as GET. */
 	ROUTE_POST_ONLY = 1 << 20,
+	ROUTE_REFERENCE = 1 << 21, /* The view runs only if the reference data is loaded. */
 };
 
 /* The grant that a caller needs in addition to one of the route's roles (access.h). */

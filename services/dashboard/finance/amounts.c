@@ -10,8 +10,6 @@ struct rc view_amount(struct view *v)
 	struct str currency = snapshot_currency(v->snapshot, snapshot_today(v->snapshot));
 	int64_t amount_minor;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (!rc_ok(body_read(document_parse(v->body, v->arena), members)) ||
 	    !rc_ok(adjust_parse_amount(text, currency, &amount_minor)))
 		return view_problem(v, 400, "Not a valid request", "%s", rc_text());

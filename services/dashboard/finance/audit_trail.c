@@ -47,8 +47,6 @@ struct rc view_audit(struct view *v)
 		.count = r->count,
 	};
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (r->format != FORMAT_JSON && (r->from > 1 || r->count <= ROUTE_COUNT_MOST))
 		return view_problem(v, 400, "Not a valid request",
 		                    "a file contains the whole period: omit from and count");

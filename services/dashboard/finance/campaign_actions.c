@@ -87,8 +87,6 @@ struct rc view_campaigns(struct view *v)
 	struct scope_ids ids;
 	unsigned count = 0;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	TRY(scope_ids_read(v, STR("campaign"), SCOPES_DRAFTED, &ids));
 	campaigns = arena_alloc(v->arena, ids.count * sizeof(void *));
 	for (unsigned i = 0; i < ids.count; i++)

@@ -75,8 +75,6 @@ struct rc view_pay_rules(struct view *v)
 {
 	const struct snapshot_pay_rule *rules = v->snapshot->pay_rules.items;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	json_put_open(&v->json, "rows", '[');
 	for (unsigned i = 0; i < v->snapshot->pay_rules.count; i++)
 		put_history(v, &rules[i]);

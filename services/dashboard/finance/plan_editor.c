@@ -179,8 +179,6 @@ struct rc view_plan_editor(struct view *v)
 {
 	const struct company_defined *company = reference_company(v->reference, v->now_ms);
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	json_put_i64(&v->json, "format", PLAN_FORMAT_LATEST);
 	view_put_day(v, "today", snapshot_today(v->snapshot));
 	if (company)

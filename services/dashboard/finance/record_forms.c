@@ -95,8 +95,6 @@ struct rc view_record_form(struct view *v)
 {
 	const struct kind *kind = kind_find(v->route->kind);
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	put_fields(v, kind, kind->defined_type);
 	json_put_open(&v->json, "rows", '[');
 	/* Every seller can have targets, so /api/v1/quotas returns them for one scope at a time. */

@@ -130,8 +130,6 @@ struct rc view_rule_preview(struct view *v)
 	bool is_active, complete = true;
 	struct str kpi_id;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (!rc_ok(read_rule(v, &p)))
 		return view_problem(v, 400, "Not a valid request", "%s", rc_text());
 	is_active = rule_period(&p.rule, &period);

@@ -55,8 +55,6 @@ struct rc view_setup(struct view *v)
 {
 	const struct company_defined *company = reference_company(v->reference, v->now_ms);
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	view_put_day(v, "today", snapshot_today(v->snapshot));
 	if (company) {
 		struct company_defined published = *company;

@@ -34,8 +34,6 @@ struct rc view_people(struct view *v)
 {
 	struct str_list ids = snapshot_ids(v->snapshot, STR("payee"), v->arena);
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	json_put_i64(&v->json, "total", ids.count);
 	for (int64_t i = view_open_rows(v); i < view_page_end(v, ids.count); i++) {
 		json_open(&v->json, '{');
@@ -86,8 +84,6 @@ static void put_quotas(struct view *v, struct str kind, struct str id)
 
 struct rc view_quotas(struct view *v)
 {
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	put_quotas(v, v->route->kind, v->route->id);
 	return OK;
 }
@@ -117,8 +113,6 @@ struct rc view_person(struct view *v)
 	struct str_list ids = snapshot_ids(v->snapshot, STR("payee"), v->arena);
 	struct str id = v->route->id;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (!str_list_has(&ids, id))
 		return view_problem(v, 404, "Not found", "there is no person %.*s", STR_ARG(id));
 	put_person(v, id);

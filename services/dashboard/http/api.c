@@ -314,7 +314,7 @@ static struct rc write_response(struct view *v)
 		TRY(cache_refresh(v->caches, CACHE_COMPANY));
 	if (with_asof)
 		freshness_ask(v);
-	TRY(v->route->format == FORMAT_JSON ? v->route->view(v) : download_run(v));
+	TRY(v->route->format == FORMAT_JSON ? view_run(v) : download_run(v));
 	/* The view may not have read `asof` yet. Without Redis, the 404 response omits it. */
 	if (v->problem.status == 404 && !rc_ok(query_run(v->query)))
 		v->asof[0] = NULL;

@@ -50,14 +50,12 @@ static bool needs_reference(const struct route *r)
 
 struct rc download_run(struct view *v)
 {
-	const struct route *r = v->route;
-
-	if (!v->snapshot->loaded && needs_reference(r))
+	if (!v->snapshot->loaded && needs_reference(v->route))
 		return view_missing_reference(v);
 	TRY(check_workers(v));
 	caches_clear(v->caches); /* They may have been filled during a rebuild. */
 	TRY(cache_refresh(v->caches, CACHE_COMPANY));
-	TRY(r->view(v));
+	TRY(view_run(v));
 	return check_workers(v);
 }
 

@@ -42,6 +42,13 @@ struct rc view_missing_reference(struct view *v)
 		"this request needs the reference data: enable dashboard.kafka, or use tallyctl");
 }
 
+struct rc view_run(struct view *v)
+{
+	if (v->route->flags & ROUTE_REFERENCE && !v->snapshot->loaded)
+		return view_missing_reference(v);
+	return v->route->view(v);
+}
+
 struct rc view_unknown_payee(struct view *v)
 {
 	return view_problem(v, 404, "Unknown ID",

@@ -65,6 +65,7 @@ struct view {
 	struct operation_request *operation; /* If the view sets this, the operation responds. */
 };
 
+struct rc view_run(struct view *);
 struct rc view_problem(struct view *, int status, const char *title, const char *format, ...)
 	__attribute__((format(printf, 4, 5)));
 /* Sets the problem for a request that cannot be answered from an empty snapshot. */

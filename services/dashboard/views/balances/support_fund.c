@@ -63,8 +63,6 @@ struct rc view_support_fund(struct view *v)
 	struct fund total = { 0 };
 	unsigned count = 0;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	for (int32_t day = first_day; day <= r->first_day; day = period_end(PERIOD_MONTH, day))
 		months[count++] = query_aggregates(v->query, STR("partner"), r->id,
 		                                   view_period(v, PERIOD_MONTH, day));

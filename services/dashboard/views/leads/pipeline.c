@@ -123,8 +123,6 @@ struct rc view_pipeline_members(struct view *v)
 	struct outlook *rows = arena_alloc(v->arena, ids.count * sizeof(*rows));
 	unsigned candidates = 0, count = 0;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	for (unsigned i = 0; i < ids.count; i++)
 		if (view_lies_in(v, r->by, ids.items[i]))
 			rows[candidates++] =

@@ -238,8 +238,6 @@ struct rc view_payee_orders(struct view *v)
 	struct sorter *rows = view_sorter(v, SORT_ASCENDING);
 	struct order_page page;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (!reference_knows_payee(v->reference, r->id))
 		return view_unknown_payee(v);
 	/* An estimate reveals the tier or cap reached, which can depend on the whole year. */

@@ -135,8 +135,6 @@ struct rc view_payee_plan(struct view *v)
 	int64_t at_ms = reference_person_last_ms(v->reference, r->id, v->at_ms);
 	struct pay_terms terms;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (!reference_knows_payee(v->reference, r->id))
 		return view_unknown_payee(v);
 	/* Only a person who left during the month gets the plan of their last day. */

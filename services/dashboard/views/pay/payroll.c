@@ -27,8 +27,6 @@ struct rc view_payroll(struct view *v)
 	struct payroll payroll = { 0 };
 	struct rc closed;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (payroll_is_closing(v->query, v->snapshot, r->first_day))
 		return view_problem(v, 503, "The month is being closed",
 		                    "try again shortly; if the close was interrupted, run tallyctl "

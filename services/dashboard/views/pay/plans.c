@@ -27,8 +27,6 @@ static const char *state_of(const struct view *v, const struct plan_defined *pla
 
 struct rc view_plans(struct view *v)
 {
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	json_put_open(&v->json, "rows", '[');
 	for (unsigned i = v->snapshot->plan_count; i-- > 0;) {
 		const struct snapshot_plan *listed = &v->snapshot->plans[i];

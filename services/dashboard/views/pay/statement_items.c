@@ -192,8 +192,6 @@ struct rc view_statement_items(struct view *v)
 	struct close_preview preview = { 0 };
 	struct rc rc;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (!reference_knows_payee(v->reference, v->route->id))
 		return view_unknown_payee(v);
 	rc = put_statement(v, &preview);

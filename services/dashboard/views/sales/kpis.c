@@ -83,8 +83,6 @@ struct rc view_kpi_history(struct view *v)
 	unsigned cursor = 0, kpi_count = 0, capacity = 0, count = 0;
 	const struct kpi_defined *kpi;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	while (kpi_count < KPI_MAX_COUNT &&
 	       (kpi = reference_next_kpi(v->reference, v->now_ms, &cursor)) != NULL)
 		kpis[kpi_count++] = query_series(v, kpi, v->route->kind, v->route->id);
@@ -118,8 +116,6 @@ struct rc view_kpi_scopes(struct view *v)
 	struct str kind, id;
 	unsigned count = 0;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	if (!kpi)
 		return view_problem(v, 404, "Not found", "no KPI with this ID is published");
 	total = query_integer(v->query, "ZCARD", KEY(KEY_KPI_SCOPES, r->id));

@@ -128,8 +128,6 @@ struct rc view_pacing(struct view *v)
 	bool running[PACING_PERIODS];
 	unsigned count = 0;
 
-	if (!v->snapshot->loaded)
-		return view_missing_reference(v);
 	for (enum period_kind kind = PERIOD_WEEK; kind < PERIOD_KINDS; kind++) {
 		int32_t day = fiscal_period_first_day(v->fiscal, kind, r->first_day);
 
