@@ -386,10 +386,9 @@ static void a_moment_is_remembered(void **state)
 {
 	static char large[MEMO_BYTES_MOST + 1];
 	struct memo_key key = { STR("/a"), STR("b=1"), false }, list = { .path = STR("/l") };
-	struct memo memo;
+	struct memo memo = { 0 };
 
 	(void)state;
-	memo_init(&memo);
 	assert_false(tells(&memo, "/a", NULL, 0, ""));
 	memo_keep(&memo, key, 1000, 1000, STR("x"));
 	assert_true(tells(&memo, "/a", "b=1", 1000 + MEMO_MS - 1, "x"));

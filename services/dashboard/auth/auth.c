@@ -105,8 +105,7 @@ bool auth_is_required(const struct auth *auth)
 
 static bool reject(struct auth_request *r, int status, const char *title, const char *detail)
 {
-	problem_set(&r->problem, r->arena, status, title, "%s", detail);
-	return false;
+	return problem_set(&r->problem, r->arena, status, title, "%s", detail);
 }
 
 static bool unauthorized(struct auth_request *r, const char *detail)

@@ -64,7 +64,7 @@ static const struct {
 	{ "redis_error", "Redis refused the question" },
 };
 
-void problem_set(struct problem *problem, struct arena *arena, int status, const char *title,
+bool problem_set(struct problem *problem, struct arena *arena, int status, const char *title,
                  const char *format, ...)
 {
 	char detail[MAX_DETAIL_BYTES];
@@ -79,15 +79,27 @@ void problem_set(struct problem *problem, struct arena *arena, int status, const
 	/* Truncation may have split a character. */
 	while (!str_is_utf8(problem->detail))
 		problem->detail.len--;
+	return false;
 }
 
-void problem_put_title(struct json *j, const char *title)
+bool problem_invalid(struct problem *problem, struct arena *arena, const char *detail)
+{
+	return problem_set(problem, arena, 400, "Not a valid request", "%s", detail);
+}
+
+void problem_put(struct json *j, const struct problem *problem)
 {
 	const char *code = "other";
 
 	for (size_t i = 0; i < ARRAY_LENGTH(problems); i++)
-		if (strcmp(problems[i].title, title) == 0)
+		if (strcmp(problems[i].title, problem->title) == 0)
 			code = problems[i].code;
-	json_put_text(j, "title", title);
+	json_put_text(j, "title", problem->title);
 	json_put_text(j, "code", code);
+	json_put_i64(j, "status", problem->status);
+	json_put_str(j, "detail", problem->detail);
+	if (problem->since_ms)
+		json_put_time(j, "since", problem->since_ms);
+	json_put_optional(j, "sign_in_url", problem->sign_in_url);
+	json_put_optional(j, "sign_out_url", problem->sign_out_url);
 }

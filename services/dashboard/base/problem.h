@@ -16,10 +16,13 @@ struct problem {
 	struct str sign_in_url, sign_out_url; /* These can be set when authentication fails. */
 };
 
-/* Formats the detail into the arena, and truncates it if necessary. */
-void problem_set(struct problem *, struct arena *, int status, const char *title,
+/* Formats the detail into the arena, and truncates it if necessary. Returns false, so that a
+ * failed check can return the result. */
+bool problem_set(struct problem *, struct arena *, int status, const char *title,
                  const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* Writes the members `title` and `code`. A title that has no code of its own gets "other". */
-void problem_put_title(struct json *, const char *title);
+/* Does the same for status 400. */
+bool problem_invalid(struct problem *, struct arena *, const char *detail);
+/* Writes the problem's members. A title that has no code of its own gets the code "other". */
+void problem_put(struct json *, const struct problem *);
 
 #endif

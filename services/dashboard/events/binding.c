@@ -7,8 +7,6 @@
 #include "common/host/json.h"
 #include "services/lib/table/json_text.h"
 
-#define INVALID "Not a valid request"
-
 enum mode { MODE_UNSUPPORTED, MODE_STRUCTURED, MODE_BATCHED, MODE_BINARY, MODE_PLAIN_JSON };
 
 static enum mode mode_of(const struct http_head *head)
@@ -100,16 +98,12 @@ static bool read_batch(yyjson_val *root, struct arena *arena, struct event_batch
 {
 	yyjson_arr_iter items;
 
-	if (!yyjson_arr_iter_init(root, &items)) {
-		problem_set(problem, arena, 400, INVALID, "a batch must be a JSON array");
-		return false;
-	}
-	if (yyjson_arr_size(root) > EVENTS_MAX_BATCH) {
-		problem_set(problem, arena, 413, "Content too large",
-		            "the batch has %zu events, and the limit is %d", yyjson_arr_size(root),
-		            EVENTS_MAX_BATCH);
-		return false;
-	}
+	if (!yyjson_arr_iter_init(root, &items))
+		return problem_invalid(problem, arena, "a batch must be a JSON array");
+	if (yyjson_arr_size(root) > EVENTS_MAX_BATCH)
+		return problem_set(problem, arena, 413, "Content too large",
+		                   "the batch has %zu events, and the limit is %d",
+		                   yyjson_arr_size(root), EVENTS_MAX_BATCH);
 	while (yyjson_arr_iter_has_next(&items))
 		out->events[out->count++] = json_raw(yyjson_arr_iter_next(&items), arena);
 	return true;
@@ -125,34 +119,27 @@ bool binding_read(const struct http_head *head, struct arena *arena, struct even
 	yyjson_val *root;
 
 	out->count = 0;
-	if (mode == MODE_UNSUPPORTED) {
-		problem_set(problem, arena, 415, "Unsupported media type",
-		            "set Content-Type to application/cloudevents+json, "
-		            "application/cloudevents-batch+json or application/json");
-		return false;
-	}
+	if (mode == MODE_UNSUPPORTED)
+		return problem_set(problem, arena, 415, "Unsupported media type",
+		                   "set Content-Type to application/cloudevents+json, "
+		                   "application/cloudevents-batch+json or application/json");
 	/* Some clients put a character set in this header, so the header alone is not an error. */
-	if (head->content_encoding.len && !head->gzip && !str_is_utf8(body)) {
-		problem_set(problem, arena, 415, "Unsupported media type",
-		            "this Content-Encoding is not supported; send UTF-8, either "
-		            "uncompressed or with gzip");
-		return false;
-	}
+	if (head->content_encoding.len && !head->gzip && !str_is_utf8(body))
+		return problem_set(problem, arena, 415, "Unsupported media type",
+		                   "this Content-Encoding is not supported; send UTF-8, either "
+		                   "uncompressed or with gzip");
 	body = str_without_prefix(body, byte_order_mark);
 	root = yyjson_doc_get_root(json_parse(body, arena));
-	if (!root && json_find_error(body, &error)) {
-		problem_set(problem, arena, 400, INVALID,
-		            "the body is not valid JSON: line %u, column %u: %s", error.line,
-		            error.column, error.message);
-		return false;
-	}
+	if (!root && json_find_error(body, &error))
+		return problem_set(problem, arena, 400, "Not a valid request",
+		                   "the body is not valid JSON: line %u, column %u: %s", error.line,
+		                   error.column, error.message);
 	if (mode == MODE_BATCHED || (mode == MODE_PLAIN_JSON && yyjson_is_arr(root)))
 		return read_batch(root, arena, out, problem);
 	body = json_raw(root, arena);
 	out->events[out->count++] = mode == MODE_BINARY ? to_structured(head, body, arena) : body;
 	if (out->events[0].ptr)
 		return true;
-	problem_set(problem, arena, 400, INVALID,
-	            "the ce- headers must contain percent-encoded UTF-8");
-	return false;
+	return problem_invalid(problem, arena,
+	                       "the ce- headers must contain percent-encoded UTF-8");
 }

@@ -138,11 +138,11 @@ static bool prepare_records(struct submission *s)
 		return true;
 	json_close(&s->json, ']');
 	/* The detail is logged, so it omits the messages, which quote the events' values. */
-	problem_set(&s->problem, &s->arena, 422, "Invalid data",
-	            "nothing was stored: %u of %u events are invalid; the first error is %s%s%s",
-	            invalid, s->batch.count, reason_code(first.reason), first.path[0] ? " at " : "",
-	            first.path);
-	return false;
+	return problem_set(
+		&s->problem, &s->arena, 422, "Invalid data",
+		"nothing was stored: %u of %u events are invalid; the first error is %s%s%s",
+		invalid, s->batch.count, reason_code(first.reason), first.path[0] ? " at " : "",
+		first.path);
 }
 
 /* ---- writing ---- */
@@ -163,12 +163,11 @@ static bool store(struct event_intake *intake, struct submission *s, int64_t dea
 	int64_t now_ms = system_now_ms();
 	struct rc rc;
 
-	if (deadline_ms - now_ms < MIN_WRITE_MS) {
-		problem_set(&s->problem, &s->arena, 503, "Not finished",
-		            "nothing was stored, because Kafka is slow or unavailable; repeat the "
-		            "request");
-		return false;
-	}
+	if (deadline_ms - now_ms < MIN_WRITE_MS)
+		return problem_set(
+			&s->problem, &s->arena, 503, "Not finished",
+			"nothing was stored, because Kafka is slow or unavailable; repeat the "
+			"request");
 	rc = write_records(intake, s, (int)(deadline_ms - now_ms));
 	if (rc_ok(rc))
 		return true;
@@ -200,13 +199,12 @@ void event_intake_answer(struct event_intake *intake, const struct config *confi
 		.headers = { { STR("content-type"), STR("application/cloudevents+json") },
 		             { STR("tw-token-name"), str_from_c(request->actor.name) } },
 		.header_count = 2,
-		.json = json_to(answer->body),
+		.json = json_begin(answer->body),
 	};
 
 	if (trace_is_valid(trace))
 		s.headers[s.header_count++] = (struct header){ STR("traceparent"), trace };
 	arena_init(&s.arena, 65536);
-	json_open(&s.json, '{');
 	if (binding_read(head, &s.arena, &s.batch, &s.problem) && prepare_records(&s) &&
 	    store(intake, &s, request->deadline_ms)) {
 		answer->status = 202;
@@ -214,9 +212,7 @@ void event_intake_answer(struct event_intake *intake, const struct config *confi
 		put_warnings(&s);
 	} else {
 		answer->status = s.problem.status;
-		problem_put_title(&s.json, s.problem.title);
-		json_put_i64(&s.json, "status", s.problem.status);
-		json_put_str(&s.json, "detail", s.problem.detail);
+		problem_put(&s.json, &s.problem);
 	}
 	json_end(&s.json);
 	arena_release(&s.arena);

@@ -98,9 +98,8 @@ static int put_failure(struct json *j, struct rc rc)
 
 	while (failures[i].code != RC_OK && failures[i].code != rc.code)
 		i++;
-	problem_put_title(j, failures[i].title);
-	json_put_i64(j, "status", failures[i].status);
-	json_put_text(j, "detail", rc_text());
+	problem_put(j, &(struct problem){ failures[i].status, failures[i].title,
+	                                  .detail = str_from_c(rc_text()) });
 	return failures[i].status;
 }
 
@@ -133,14 +132,13 @@ void operation_run(const struct config *config, struct watch *watch,
 	yyjson_doc *document = yyjson_read(body.ptr, body.len, YYJSON_READ_NOFLAG);
 	struct operation op = { .request = request,
 		                .body = yyjson_doc_get_root(document),
-		                .json = json_to(answer->body) };
+		                .json = json_begin(answer->body) };
 	struct audit_recorder audit;
 	struct rc rc;
 
 	audit_recorder_init(&audit, config, &request->actor);
 	arena_init(&op.arena, 65536);
 	message_journal_open(&op.journal);
-	json_open(&op.json, '{');
 	rc = session_open(&op.session, config, &op.arena);
 	op.session.redis_options.reads_only = true; /* The dashboard's Redis user may only read. */
 	op.session.audit = &audit;

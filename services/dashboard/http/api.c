@@ -8,7 +8,6 @@
 
 #include <poll.h>
 #include <stdio.h>
-#include <strings.h>
 
 #include "common/adapters/system_clock.h"
 #include "common/adapters/web/http_gzip.h"
@@ -61,7 +60,6 @@
 
 bool api_host_is_local(struct str host)
 {
-	static const struct str names[] = { STR_INIT("localhost"), STR_INIT("[::1]") };
 	struct str name = host;
 	int64_t port;
 
@@ -72,9 +70,8 @@ bool api_host_is_local(struct str host)
 				return false;
 			break;
 		}
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (name.len == names[i].len && strncasecmp(name.ptr, names[i].ptr, name.len) == 0)
-			return true;
+	if (str_eq_ignoring_case(name, STR("localhost")) || str_eq_c(name, "[::1]"))
+		return true;
 	if (!str_starts(name, STR("127.")))
 		return false;
 	for (size_t i = 0; i < name.len; i++)
@@ -108,19 +105,8 @@ static struct json open_problem(struct web_answer *answer, const struct problem 
 	struct json j;
 
 	buf_clear(answer->body);
-	j = json_to(answer->body);
-	json_open(&j, '{');
-	problem_put_title(&j, problem->title);
-	json_put_i64(&j, "status", problem->status);
-	json_put_str(&j, "detail", problem->detail);
-	if (problem->since_ms) {
-		char since[24];
-
-		json_put_str(&j, "since",
-		             str_of(since, timestamp_format(problem->since_ms, since)));
-	}
-	json_put_optional(&j, "sign_in_url", problem->sign_in_url);
-	json_put_optional(&j, "sign_out_url", problem->sign_out_url);
+	j = json_begin(answer->body);
+	problem_put(&j, problem);
 	answer->status = problem->status;
 	set_problem_type(answer);
 	return j;
@@ -180,11 +166,7 @@ static void put_bad_head(const struct http_head *head, struct web_answer *answer
 
 static void put_tag(uint64_t hash, char tag[20])
 {
-	static const char digits[] = "0123456789abcdef";
-
-	tag[0] = tag[TAG_BYTES - 1] = '"';
-	for (int i = 0; i < 16; i++)
-		tag[1 + i] = digits[hash >> (60 - 4 * i) & 15];
+	snprintf(tag, TAG_BYTES + 1, "\"%016llx\"", (unsigned long long)hash);
 }
 
 static void conclude(struct api *api, const struct http_head *head, struct web_answer *answer)
@@ -204,7 +186,6 @@ void api_init(struct api *api, struct redis_reader *reader)
 	api->caches.snapshot = api->snapshot = snapshot_new();
 	catalog_init(&api->catalog);
 	api->rejections = rejections_new();
-	memo_init(&api->memo);
 	arena_init(&api->arena, 65536);
 	arena_init(&api->scratch, 65536);
 }

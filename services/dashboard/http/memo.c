@@ -3,15 +3,6 @@
 
 #include "common/base/hash.h"
 
-void memo_init(struct memo *memo)
-{
-	for (unsigned i = 0; i < MEMO_SLOTS; i++) {
-		memo->slots[i] = (struct memo_slot){ .used = false };
-		buf_init(&memo->slots[i].key, NULL);
-		buf_init(&memo->slots[i].body, NULL);
-	}
-}
-
 void memo_release(struct memo *memo)
 {
 	for (unsigned i = 0; i < MEMO_SLOTS; i++) {
@@ -42,7 +33,7 @@ bool memo_find(const struct memo *memo, struct memo_key key, int64_t now_ms, str
 {
 	const struct memo_slot *slot = &memo->slots[slot_of(key)];
 
-	if (!slot->used || now_ms >= slot->until_ms || !is_key(buf_str(&slot->key), key))
+	if (now_ms >= slot->until_ms || !is_key(buf_str(&slot->key), key))
 		return false;
 	buf_put(out, buf_str(&slot->body));
 	return true;
@@ -65,5 +56,4 @@ void memo_keep(struct memo *memo, struct memo_key key, int64_t from_ms, int64_t 
 	if (rest_ms < MEMO_MS)
 		rest_ms = MEMO_MS;
 	slot->until_ms = now_ms + (rest_ms < MEMO_MS_MOST ? rest_ms : MEMO_MS_MOST);
-	slot->used = true;
 }

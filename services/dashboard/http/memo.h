@@ -28,14 +28,13 @@ struct memo_key {
 struct memo_slot {
 	struct buf key, body;
 	int64_t until_ms;
-	bool used;
 };
 
+/* It starts zeroed. */
 struct memo {
 	struct memo_slot slots[MEMO_SLOTS];
 };
 
-void memo_init(struct memo *);
 void memo_release(struct memo *);
 /* False: none, or an old one. Appends the answer to out. */
 bool memo_find(const struct memo *, struct memo_key, int64_t now_ms, struct buf *out);

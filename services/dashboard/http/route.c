@@ -315,37 +315,25 @@ static int shown(struct str text)
 static bool bad_part(struct problem *problem, struct arena *arena, struct str text,
                      const char *words)
 {
-	problem_set(problem, arena, 400, "Not a valid request", "%.*s%s: %s", shown(text),
-	            text.ptr ? text.ptr : "", (size_t)shown(text) < text.len ? "..." : "", words);
-	return false;
-}
-
-static bool bad_period(struct problem *problem, struct arena *arena, struct str text)
-{
-	return bad_part(problem, arena, text,
-	                "there is no such period; write 2026-03-05, 2026-W10, 2026-03, 2026-Q1 or "
-	                "2026");
+	return problem_set(problem, arena, 400, "Not a valid request", "%.*s%s: %s", shown(text),
+	                   text.ptr ? text.ptr : "", (size_t)shown(text) < text.len ? "..." : "",
+	                   words);
 }
 
 static bool take_period(struct str word, struct str text, struct arena *arena, struct route *route,
                         struct problem *problem)
 {
-	bool month = str_eq(word, STR("{month}"));
+	bool with = str_eq(word, STR("{with}"));
+	bool valid = with ? route_period(text, &route->with_kind, &route->with_first_day)
+	                  : route_period(text, &route->period_kind, &route->first_day);
 
-	if (str_eq(word, STR("{with}"))) {
-		route->with = text;
-		return route_period(text, &route->with_kind, &route->with_first_day) ||
-		       bad_period(problem, arena, text);
-	}
-	route->period = text;
-	if (!route_period(text, &route->period_kind, &route->first_day))
-		return month ? bad_part(problem, arena, text,
-		                        "there is no such month; write it as 2026-03")
-		             : bad_period(problem, arena, text);
-	if (month && route->period_kind != PERIOD_MONTH)
+	*(with ? &route->with : &route->period) = text;
+	if (str_eq(word, STR("{month}")) && !(valid && route->period_kind == PERIOD_MONTH))
 		return bad_part(problem, arena, text,
 		                "there is no such month; write it as 2026-03");
-	return true;
+	return valid || bad_part(problem, arena, text,
+	                         "there is no such period; write 2026-03-05, 2026-W10, 2026-03, "
+	                         "2026-Q1 or 2026");
 }
 
 static bool take_kind(struct str word, struct str text, struct arena *arena, struct route *route,
@@ -423,10 +411,10 @@ static bool take_text(struct str value, struct arena *arena, struct str *out)
 	return out->ptr && is_id(*out);
 }
 
-static bool take_newest(struct str value, struct route *route)
+static bool take_choice(struct str value, const char *off, const char *on, bool *out)
 {
-	route->newest = str_eq(value, STR("newest"));
-	return route->newest || str_eq(value, STR("oldest"));
+	*out = str_eq_c(value, on);
+	return *out || str_eq_c(value, off);
 }
 
 static bool take_columns(struct str value, struct arena *arena, struct route *route)
@@ -456,20 +444,18 @@ static const char *take_parameter(struct str name, struct str value, struct aren
 	if (str_eq(name, STR("columns")))
 		return take_columns(value, arena, route) ? NULL : "titles separated by commas";
 	if (str_eq(name, STR("order")))
-		return take_newest(value, route) ? NULL : "newest or oldest";
+		return take_choice(value, "oldest", "newest", &route->newest) ? NULL
+		                                                              : "newest or oldest";
 	if (str_eq(name, STR("only"))) {
 		route->deductions = str_eq(value, STR("deductions"));
 		return route->deductions ? NULL : "deductions";
 	}
-	if (str_eq(name, STR("for"))) {
-		route->partners = str_eq(value, STR("partners"));
-		return route->partners || str_eq(value, STR("people")) ? NULL
-		                                                       : "people or partners";
-	}
-	if (str_eq(name, STR("language"))) {
-		route->chinese = str_eq(value, STR("zh"));
-		return route->chinese || str_eq(value, STR("en")) ? NULL : "en or zh";
-	}
+	if (str_eq(name, STR("for")))
+		return take_choice(value, "people", "partners", &route->partners)
+		               ? NULL
+		               : "people or partners";
+	if (str_eq(name, STR("language")))
+		return take_choice(value, "en", "zh", &route->chinese) ? NULL : "en or zh";
 	if (str_eq(name, STR("role"))) { /* it becomes a part of keys */
 		route->role = value;
 		return route_is_code(value) ? NULL : "a role of the company's plans";
@@ -589,11 +575,9 @@ bool route_parse(struct str path, struct str query, struct arena *arena, struct 
 
 	*route = (struct route){ .from = 1 };
 	*problem = (struct problem){ .status = 0 };
-	if (!row) {
-		problem_set(problem, arena, 404, "Not found",
-		            "unknown path; /api/v1 lists all paths");
-		return false;
-	}
+	if (!row)
+		return problem_set(problem, arena, 404, "Not found",
+		                   "unknown path; /api/v1 lists all paths");
 	route->view = row->view;
 	route->flags = row->takes;
 	route->sources = row->sources;

@@ -18,30 +18,14 @@
 
 /* ---- the request ---- */
 
-static bool invalid(struct problem *problem, struct arena *arena, const char *message)
-{
-	problem_set(problem, arena, 400, "Not a valid request", "%s", message);
-	return false;
-}
-
 static bool has_only_known_members(yyjson_val *object)
 {
 	static const char *const members[] = { "type", "alert_key", "alert_keys", "by", "until" };
-	unsigned seen[5] = { 0 };
-	yyjson_val *name, *value;
-	size_t at, count;
+	size_t known = 0;
 
-	yyjson_obj_foreach(object, at, count, name, value)
-	{
-		bool known = false;
-
-		for (unsigned i = 0; i < 5; i++)
-			if (yyjson_equals_str(name, members[i]))
-				known = ++seen[i] == 1;
-		if (!known)
-			return false;
-	}
-	return true;
+	for (size_t i = 0; i < ARRAY_LENGTH(members); i++)
+		known += yyjson_obj_get(object, members[i]) != NULL;
+	return known == yyjson_obj_size(object);
 }
 
 static bool parse_response(yyjson_val *object, struct arena *arena, struct response *out,
@@ -51,24 +35,26 @@ static bool parse_response(yyjson_val *object, struct arena *arena, struct respo
 	struct str until = document_text(object, "until");
 
 	if (!yyjson_is_obj(object))
-		return invalid(problem, arena, "the body must be a JSON object");
+		return problem_invalid(problem, arena, "the body must be a JSON object");
 	if (!has_only_known_members(object))
-		return invalid(problem, arena,
-		               "the allowed members are type, alert_key or alert_keys, by and "
-		               "until; none may be repeated");
+		return problem_invalid(
+			problem, arena,
+			"the allowed members are type, alert_key or alert_keys, by and "
+			"until; none may be repeated");
 	out->silences = str_eq(type, STR(SILENCED));
 	if (!out->silences && !str_eq(type, STR(ACKNOWLEDGED)))
-		return invalid(problem, arena, "type: " ACKNOWLEDGED " or " SILENCED);
+		return problem_invalid(problem, arena, "type: " ACKNOWLEDGED " or " SILENCED);
 	if (!out->by.ptr)
 		out->by = document_text(object, "by");
 	else if (yyjson_obj_get(object, "by") && !str_eq(out->by, document_text(object, "by")))
-		return invalid(problem, arena,
-		               "by: omit it, because a signed-in user's own ID is recorded");
+		return problem_invalid(
+			problem, arena,
+			"by: omit it, because a signed-in user's own ID is recorded");
 	if (!field_takes_text(&alert_acknowledged_type.fields[1], out->by))
-		return invalid(problem, arena, "by: expected a user ID of 1 to 128 bytes");
+		return problem_invalid(problem, arena, "by: expected a user ID of 1 to 128 bytes");
 	if (out->silences != (yyjson_obj_get(object, "until") != NULL) ||
 	    (out->silences && !timestamp_parse(until, &out->until_ms)))
-		return invalid(
+		return problem_invalid(
 			problem, arena,
 			"until: a timestamp such as 2026-03-05T08:00:00+08:00, with " SILENCED
 			" only");
@@ -84,14 +70,15 @@ static unsigned parse_alert_keys(yyjson_val *object, struct arena *arena, struct
 
 	if ((keys && yyjson_obj_get(object, "alert_key")) || !count ||
 	    count > MAX_RESPONSES_PER_REQUEST)
-		return invalid(problem, arena,
-		               "alert_keys: a list of 1 to 32, instead of alert_key");
+		return problem_invalid(problem, arena,
+		                       "alert_keys: a list of 1 to 32, instead of alert_key");
 	for (size_t i = 0; i < count; i++) {
 		out[i] = out[0];
 		key = keys ? yyjson_arr_get(keys, i) : yyjson_obj_get(object, "alert_key");
 		out[i].alert_key = document_string(key);
 		if (!field_takes_text(&alert_acknowledged_type.fields[0], out[i].alert_key))
-			return invalid(problem, arena, "alert_key: a text of 1 to 1024 bytes");
+			return problem_invalid(problem, arena,
+			                       "alert_key: a text of 1 to 1024 bytes");
 	}
 	return (unsigned)count;
 }

@@ -8,24 +8,11 @@
 #include <yyjson.h>
 
 #include "services/dashboard/background/redriver.h"
+#include "services/dashboard/base/document.h"
 #include "services/dashboard/views/audited.h"
 #include "services/dashboard/views/view.h"
 
 /* ---- what is asked for --------------------------------------------------- */
-
-static bool wrong(struct problem *problem, struct arena *arena, const char *words)
-{
-	problem_set(problem, arena, 400, "Not a valid request", "%s", words);
-	return false;
-}
-
-static bool take_topic(struct redrive_request *out, yyjson_val *value)
-{
-	for (int i = 0; workers[i]; i++)
-		if (yyjson_equals_str(value, workers[i]->topic))
-			out->worker = workers[i];
-	return out->worker != NULL;
-}
 
 static bool take_reasons(struct redrive_request *out, yyjson_val *value)
 {
@@ -46,18 +33,7 @@ static bool take_reasons(struct redrive_request *out, yyjson_val *value)
 
 static bool take_time(int64_t *out, yyjson_val *value)
 {
-	return yyjson_is_str(value) &&
-	       dlq_time_parse(str_of(yyjson_get_str(value), yyjson_get_len(value)), out);
-}
-
-static bool take_since(struct redrive_request *out, yyjson_val *value)
-{
-	return take_time(&out->wish.filter.since_ms, value);
-}
-
-static bool take_until(struct redrive_request *out, yyjson_val *value)
-{
-	return take_time(&out->wish.filter.until_ms, value);
+	return yyjson_is_str(value) && dlq_time_parse(document_string(value), out);
 }
 
 static bool take_number(int64_t *out, int64_t most, yyjson_val *value)
@@ -68,107 +44,88 @@ static bool take_number(int64_t *out, int64_t most, yyjson_val *value)
 	return *out >= 1;
 }
 
-static bool take_max(struct redrive_request *out, yyjson_val *value)
-{
-	return take_number(&out->wish.policy.max, INT64_MAX, value);
-}
-
-static bool take_rate(struct redrive_request *out, yyjson_val *value)
-{
-	return take_number(&out->wish.rate, REDRIVE_RATE_MOST, value);
-}
-
 static bool take_bool(bool *out, yyjson_val *value)
 {
 	*out = yyjson_get_bool(value);
 	return yyjson_is_bool(value);
 }
 
-static bool take_dry_run(struct redrive_request *out, yyjson_val *value)
+/* Returns an error message, or NULL if the member is valid. A missing value is invalid. */
+static const char *take_member(struct str name, yyjson_val *value, struct redrive_request *out)
 {
-	return take_bool(&out->wish.dry, value);
-}
+	struct dlq_filter *filter = &out->wish.filter;
+	struct redrive_wish *wish = &out->wish;
 
-static bool take_rekey(struct redrive_request *out, yyjson_val *value)
-{
-	return take_bool(&out->wish.policy.rekey, value);
-}
-
-static bool take_force(struct redrive_request *out, yyjson_val *value)
-{
-	return take_bool(&out->wish.policy.force, value);
-}
-
-static const struct member {
-	const char *name;
-	bool needed;
-	bool (*take)(struct redrive_request *, yyjson_val *);
-	const char *words; /* where it is not valid */
-} members[] = {
-	{ "topic", true, take_topic, "topic: the name of an input topic, without prefix" },
-	{ "dry_run", true, take_dry_run, "dry_run: true or false" },
-	{ "reasons", false, take_reasons,
-	  "reasons: a list of codes; see docs/reference/errors.md" },
-	{ "since", false, take_since, "since: neither " DLQ_TIME_WORDS },
-	{ "until", false, take_until, "until: neither " DLQ_TIME_WORDS },
-	{ "max", false, take_max, "max: a whole number from 1" },
-	{ "rate", false, take_rate, "rate: a whole number from 1 to 1000000, records a second" },
-	{ "rekey", false, take_rekey, "rekey: true or false" },
-	{ "force", false, take_force, "force: true or false" },
-};
-#define MEMBERS (sizeof(members) / sizeof(members[0]))
-
-static bool take_member(yyjson_val *name, yyjson_val *value, unsigned *seen,
-                        struct redrive_request *out, struct arena *arena, struct problem *problem)
-{
-	for (unsigned i = 0; i < MEMBERS; i++) {
-		if (!yyjson_equals_str(name, members[i].name))
-			continue;
-		if (*seen & 1u << i)
-			return wrong(problem, arena, "a member appears twice");
-		*seen |= 1u << i;
-		return members[i].take(out, value) || wrong(problem, arena, members[i].words);
+	if (str_eq_c(name, "topic")) {
+		for (int i = 0; workers[i]; i++)
+			if (yyjson_equals_str(value, workers[i]->topic))
+				out->worker = workers[i];
+		return out->worker ? NULL : "topic: the name of an input topic, without prefix";
 	}
-	return wrong(problem, arena,
-	             "a member is not known; use topic, dry_run, reasons, since, until, max, rate, "
-	             "rekey and force");
+	if (str_eq_c(name, "dry_run"))
+		return take_bool(&wish->dry, value) ? NULL : "dry_run: true or false";
+	if (str_eq_c(name, "reasons"))
+		return take_reasons(out, value)
+		               ? NULL
+		               : "reasons: a list of codes; see docs/reference/errors.md";
+	if (str_eq_c(name, "since"))
+		return take_time(&filter->since_ms, value) ? NULL
+		                                           : "since: neither " DLQ_TIME_WORDS;
+	if (str_eq_c(name, "until"))
+		return take_time(&filter->until_ms, value) ? NULL
+		                                           : "until: neither " DLQ_TIME_WORDS;
+	if (str_eq_c(name, "max"))
+		return take_number(&wish->policy.max, INT64_MAX, value)
+		               ? NULL
+		               : "max: a whole number from 1";
+	if (str_eq_c(name, "rate"))
+		return take_number(&wish->rate, REDRIVE_RATE_MOST, value)
+		               ? NULL
+		               : "rate: a whole number from 1 to 1000000, records a second";
+	if (str_eq_c(name, "rekey"))
+		return take_bool(&wish->policy.rekey, value) ? NULL : "rekey: true or false";
+	if (str_eq_c(name, "force"))
+		return take_bool(&wish->policy.force, value) ? NULL : "force: true or false";
+	return "a member is not known; use topic, dry_run, reasons, since, until, max, rate, "
+	       "rekey and force";
 }
 
-static bool take_members(yyjson_val *object, struct redrive_request *out, struct arena *arena,
-                         struct problem *problem)
+static const char *take_members(yyjson_val *object, struct redrive_request *out)
 {
 	size_t at, count;
-	yyjson_val *name, *value;
-	unsigned seen = 0;
+	yyjson_val *key, *value;
 
 	if (!yyjson_is_obj(object))
-		return wrong(problem, arena, "the body must be a JSON object");
-	yyjson_obj_foreach(object, at, count, name, value)
+		return "the body must be a JSON object";
+	yyjson_obj_foreach(object, at, count, key, value)
 	{
-		if (!take_member(name, value, &seen, out, arena, problem))
-			return false;
+		struct str name = document_string(key);
+		const char *error = yyjson_obj_getn(object, name.ptr, name.len) == value
+		                            ? take_member(name, value, out)
+		                            : "a member appears twice";
+
+		if (error)
+			return error;
 	}
-	for (unsigned i = 0; i < MEMBERS; i++)
-		if (members[i].needed && !(seen & 1u << i))
-			return wrong(problem, arena, members[i].words);
+	if (!out->worker)
+		return take_member(STR("topic"), NULL, out);
+	if (!yyjson_obj_get(object, "dry_run"))
+		return take_member(STR("dry_run"), NULL, out);
 	if (out->wish.filter.until_ms <= out->wish.filter.since_ms)
-		return wrong(problem, arena, "until: must be after since");
-	return true;
+		return "until: must be after since";
+	return NULL;
 }
 
 bool redrive_request_read(struct str body, struct arena *arena, struct redrive_request *out,
                           struct problem *problem)
 {
-	yyjson_doc *document =
-		body.len ? yyjson_read(body.ptr, body.len, YYJSON_READ_NOFLAG) : NULL;
-	bool valid;
+	const char *error;
 
 	*out = (struct redrive_request){ .wish = { .filter = dlq_filter_all(),
 		                                   .policy = { .max_replays = REPLAYS,
 		                                               .max = INT64_MAX } } };
-	valid = take_members(yyjson_doc_get_root(document), out, arena, problem);
-	yyjson_doc_free(document);
-	return valid;
+	error = take_members(document_parse(body, arena), out);
+	return !error || problem_invalid(problem, arena, error);
 }
 
 /* ---- how it stands ------------------------------------------------------- */

@@ -8,20 +8,10 @@ static char lower(char c)
 	return c >= 'A' && c <= 'Z' ? (char)(c + 'a' - 'A') : c;
 }
 
-static bool starts_ignoring_case(struct str text, struct str prefix)
-{
-	if (text.len < prefix.len)
-		return false;
-	for (size_t i = 0; i < prefix.len; i++)
-		if (lower(text.ptr[i]) != lower(prefix.ptr[i]))
-			return false;
-	return true;
-}
-
 static bool contains(struct str text, struct str part)
 {
 	for (size_t at = 0; at + part.len <= text.len; at++)
-		if (starts_ignoring_case(str_from(text, at), part))
+		if (str_starts_ignoring_case(str_from(text, at), part))
 			return true;
 	return false;
 }
@@ -72,9 +62,9 @@ static bool has_initials(struct str name, struct str letters)
 
 unsigned match_rank(struct str id, struct str name, struct str text)
 {
-	if (starts_ignoring_case(id, text))
+	if (str_starts_ignoring_case(id, text))
 		return id.len == text.len ? 1 : 3;
-	if (name.ptr && starts_ignoring_case(name, text))
+	if (name.ptr && str_starts_ignoring_case(name, text))
 		return name.len == text.len ? 2 : 4;
 	if (name.ptr && has_initials(name, text))
 		return 5;
