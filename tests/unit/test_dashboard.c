@@ -232,16 +232,18 @@ static void names_of_keys_become_ids(void **state)
 	};
 	struct catalog catalog;
 	const struct catalog_ids *teams;
+	const struct catalog_entry *entries;
 
 	(void)state;
 	catalog_init(&catalog);
 	for (size_t i = 0; i < COUNT_OF(names); i++)
 		catalog_take(&catalog, str_from_c(names[i]));
 	teams = catalog_find(&catalog, STR("team"));
-	assert_int_equal(teams->count, 2);
-	assert_str(teams->ids[0], "T1");
-	assert_str(teams->ids[1], "a:b");
-	assert_int_equal(catalog_find(&catalog, STR("channel"))->count, 1);
+	assert_int_equal(teams->entries.count, 2);
+	entries = teams->entries.items;
+	assert_str(entries[0].id, "T1");
+	assert_str(entries[1].id, "a:b");
+	assert_int_equal(catalog_find(&catalog, STR("channel"))->entries.count, 1);
 	assert_null(catalog_find(&catalog, STR("payee")));
 	for (int i = 0; i < CATALOG_IDS_MOST + 10; i++) {
 		char name[64];
@@ -249,7 +251,7 @@ static void names_of_keys_become_ids(void **state)
 		snprintf(name, sizeof(name), "sales:team:x%d:2026", i);
 		catalog_take(&catalog, str_from_c(name));
 	}
-	assert_int_equal(teams->count, CATALOG_IDS_MOST);
+	assert_int_equal(teams->entries.count, CATALOG_IDS_MOST);
 	assert_true(teams->cut);
 	catalog_release(&catalog);
 }

@@ -5,21 +5,14 @@
 #include "services/dashboard/cache/catalog.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "common/adapters/system_clock.h"
-#include "common/base/hash.h"
-#include "common/base/memory.h"
 #include "services/dashboard/base/document.h"
 
 #define KEYS_A_STEP 1000
 #define STEPS_PER_INDEX_CHECK 100
 #define WALK_PAUSE_MS 30000
-
-struct catalog_entry {
-	const char *kind;
-	struct str id, name; /* name: of a campaign that has one */
-};
+#define CAMPAIGNS (CATALOG_KINDS - 1)
 
 /* Campaigns must come last. */
 static const char *const kinds[CATALOG_KINDS] = { "region",  "city",    "team",    "channel",
@@ -30,16 +23,14 @@ void catalog_init(struct catalog *catalog)
 {
 	*catalog = (struct catalog){ .cursor = "0" };
 	for (unsigned i = 0; i < CATALOG_KINDS; i++)
-		catalog->kinds[i].kind = kinds[i];
-	table_init(&catalog->table);
+		catalog->kinds[i] = (struct catalog_ids){
+			kinds[i], ID_MAP(struct catalog_entry, &catalog->memory), false
+		};
 	arena_init(&catalog->memory, 65536);
 }
 
 void catalog_release(struct catalog *catalog)
 {
-	for (unsigned i = 0; i < CATALOG_KINDS; i++)
-		free(catalog->kinds[i].ids);
-	table_release(&catalog->table);
 	arena_release(&catalog->memory);
 }
 
@@ -51,35 +42,14 @@ const struct catalog_ids *catalog_find(const struct catalog *catalog, struct str
 	return NULL;
 }
 
-static bool same_entry(const void *item, const void *key)
-{
-	const struct catalog_entry *a = item, *b = key;
-
-	return a->kind == b->kind && str_eq(a->id, b->id);
-}
-
-static uint64_t hash_of(const struct catalog_entry *entry)
-{
-	return hash64_with(hash64(str_from_c(entry->kind)), entry->id);
-}
-
 static void add(struct catalog *catalog, struct catalog_ids *into, struct str id)
 {
-	struct catalog_entry wanted = { .kind = into->kind, .id = id }, *entry;
-	uint64_t hash = hash_of(&wanted);
-
-	if (!str_is_utf8(id) || table_find(&catalog->table, hash, same_entry, &wanted))
+	if (!str_is_utf8(id) || id_map_find(&into->entries, id))
 		return;
-	if (into->count == CATALOG_IDS_MOST && !catalog->unlimited) {
+	if (into->entries.count == CATALOG_IDS_MOST && !catalog->unlimited)
 		into->cut = true;
-		return;
-	}
-	entry = arena_alloc(&catalog->memory, sizeof(*entry));
-	*entry =
-		(struct catalog_entry){ .kind = into->kind, .id = arena_str(&catalog->memory, id) };
-	table_add(&catalog->table, hash, entry);
-	into->ids = memory_room(into->ids, into->count, &into->room, sizeof(*into->ids));
-	into->ids[into->count++] = entry->id;
+	else
+		id_map_intern(&into->entries, id);
 }
 
 /* A campaign has a record before it has figures. */
@@ -91,7 +61,7 @@ void catalog_take(struct catalog *catalog, struct str name)
 	struct str kind, id = name;
 
 	if (str_starts(name, key_prefix(KEY_CAMPAIGN)) && name.len > key_prefix(KEY_CAMPAIGN).len) {
-		add(catalog, &catalog->kinds[CATALOG_KINDS - 1],
+		add(catalog, &catalog->kinds[CAMPAIGNS],
 		    str_from(name, key_prefix(KEY_CAMPAIGN).len));
 		return;
 	}
@@ -110,62 +80,58 @@ void catalog_take(struct catalog *catalog, struct str name)
 
 /* ---- names of campaigns ---- */
 
-static struct catalog_entry *find_campaign(const struct catalog *catalog, struct str id)
-{
-	struct catalog_entry wanted = { .kind = kinds[CATALOG_KINDS - 1], .id = id };
-
-	return table_find(&catalog->table, hash_of(&wanted), same_entry, &wanted);
-}
-
 struct str catalog_campaign(const struct catalog *catalog, struct str id)
 {
-	const struct catalog_entry *entry = find_campaign(catalog, id);
+	const struct catalog_entry *entry = id_map_find(&catalog->kinds[CAMPAIGNS].entries, id);
 
 	return entry ? entry->name : str_of(NULL, 0);
 }
 
 void catalog_init_unlimited(struct catalog *catalog, const struct catalog *source)
 {
-	const struct catalog_ids *campaigns = &source->kinds[CATALOG_KINDS - 1];
+	const struct id_map *campaigns = &source->kinds[CAMPAIGNS].entries;
+	const struct catalog_entry *entries = campaigns->items;
 
 	catalog_init(catalog);
 	catalog->unlimited = true;
 	catalog->complete = source->complete;
 	for (unsigned i = 0; i < campaigns->count; i++) {
-		struct str id = campaigns->ids[i];
+		struct catalog_entry *copy =
+			id_map_intern(&catalog->kinds[CAMPAIGNS].entries, entries[i].id);
 
-		add(catalog, &catalog->kinds[CATALOG_KINDS - 1], id);
-		find_campaign(catalog, id)->name =
-			arena_str(&catalog->memory, catalog_campaign(source, id));
+		copy->name = arena_str(&catalog->memory, entries[i].name);
 	}
 }
 
-static void take_name(struct catalog *catalog, struct str id, struct str text, struct arena *arena)
+static struct rc read_names(struct catalog *catalog, struct query *q,
+                            const struct catalog_entry *campaigns, unsigned count)
 {
-	struct catalog_entry *entry = find_campaign(catalog, id);
-	struct str name = document_text(document_parse(text, arena), "name");
+	const struct str **documents = arena_alloc(q->arena, count * sizeof(void *));
 
-	if (entry && !str_eq(entry->name, name))
-		entry->name = arena_str(&catalog->memory, name);
+	for (unsigned i = 0; i < count; i++)
+		documents[i] = query_text(q, KEY(KEY_CAMPAIGN, campaigns[i].id));
+	TRY(query_run(q));
+	for (unsigned i = 0; i < count; i++) {
+		struct catalog_entry *entry =
+			id_map_find(&catalog->kinds[CAMPAIGNS].entries, campaigns[i].id);
+		struct str name = document_text(document_parse(*documents[i], q->arena), "name");
+
+		if (entry && !str_eq(entry->name, name))
+			entry->name = arena_str(&catalog->memory, name);
+	}
+	return OK;
 }
 
 /* Of the campaigns with these keys. */
-static struct rc take_names(struct catalog *catalog, struct redis_reader *reader,
-                            const struct redis_answer *keys, struct arena *arena)
+static struct rc take_names(struct catalog *catalog, struct query q,
+                            const struct redis_answer *keys)
 {
-	struct str prefix = redis_reader_prefix(reader);
-	const struct redis_answer *answers;
+	size_t id_start = redis_reader_prefix(q.reader).len + key_prefix(KEY_CAMPAIGN).len;
+	struct catalog_entry *campaigns = arena_zalloc(q.arena, keys->count * sizeof(*campaigns));
 
-	if (!keys->count)
-		return OK;
 	for (unsigned i = 0; i < keys->count; i++)
-		redis_reader_add(reader, "GET", str_from(keys->items[i].text, prefix.len), NULL, 0);
-	TRY(redis_reader_ask(reader, arena, &answers));
-	for (unsigned i = 0; i < keys->count; i++)
-		take_name(catalog,
-		          str_from(keys->items[i].text, prefix.len + key_prefix(KEY_CAMPAIGN).len),
-		          answers[i].text, arena);
-	return OK;
+		campaigns[i].id = str_from(keys->items[i].text, id_start);
+	return read_names(catalog, &q, campaigns, keys->count);
 }
 
 /* ---- the walk ---- */
@@ -186,7 +152,7 @@ static struct rc scan_step(struct catalog *catalog, struct redis_reader *reader,
 	for (unsigned i = 0; i < keys->count; i++)
 		catalog_take(catalog, str_from(keys->items[i].text, prefix.len));
 	if (catalog->walk == 1)
-		TRY(take_names(catalog, reader, keys, arena));
+		TRY(take_names(catalog, query_on(reader, arena), keys));
 	snprintf(catalog->cursor, sizeof(catalog->cursor), "%.*s", STR_ARG(answers->items[0].text));
 	if (strcmp(catalog->cursor, "0") == 0) {
 		catalog->walk = (catalog->walk + 1) % WALKS;
@@ -234,20 +200,13 @@ static struct rc add_members(struct catalog *catalog, struct query *q, struct ke
 
 static struct rc load_indexes(struct catalog *catalog, struct query *q)
 {
-	struct catalog_ids *campaigns = &catalog->kinds[CATALOG_KINDS - 1];
-	const struct str **documents;
+	struct catalog_ids *campaigns = &catalog->kinds[CAMPAIGNS];
 
 	TRY(add_members(catalog, q, FIXED_KEY(KEY_CAMPAIGNS), campaigns));
 	for (unsigned i = 0; i < CATALOG_KINDS; i++)
 		TRY(add_members(catalog, q, KEY(KEY_SALES_SCOPES, str_from_c(kinds[i]), STR("all")),
 		                &catalog->kinds[i]));
-	documents = arena_alloc(q->arena, campaigns->count * sizeof(void *));
-	for (unsigned i = 0; i < campaigns->count; i++)
-		documents[i] = query_text(q, KEY(KEY_CAMPAIGN, campaigns->ids[i]));
-	TRY(query_run(q));
-	for (unsigned i = 0; i < campaigns->count; i++)
-		take_name(catalog, campaigns->ids[i], *documents[i], q->arena);
-	return OK;
+	return read_names(catalog, q, campaigns->entries.items, campaigns->entries.count);
 }
 
 struct rc catalog_index_state(const struct query *q, bool with_campaigns, enum index_state *out)

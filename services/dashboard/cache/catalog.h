@@ -10,22 +10,24 @@
 #define TALLY_DASHBOARD_CATALOG_H
 
 #include "common/adapters/redis/redis_reader.h"
-#include "common/base/table.h"
+#include "common/base/id_map.h"
 #include "services/lib/query/indexes.h"
 
 #define CATALOG_IDS_MOST 20000 /* of one kind */
 #define CATALOG_KINDS 11
 
+struct catalog_entry {
+	struct str id, name; /* Only a campaign can have a name. */
+};
+
 struct catalog_ids {
 	const char *kind;
-	struct str *ids;
-	unsigned count, room;
+	struct id_map entries;
 	bool cut; /* there are more than are kept */
 };
 
 struct catalog {
 	struct catalog_ids kinds[CATALOG_KINDS];
-	struct table table; /* of struct catalog_entry */
 	struct arena memory;
 	char cursor[24];            /* of SCAN */
 	unsigned walk;              /* which names it looks for */

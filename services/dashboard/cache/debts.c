@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/dashboard/cache/debts.h"
 
-#include "common/base/hash.h"
-#include "common/base/table.h"
+#include "common/base/id_map.h"
 #include "common/domain/money.h"
 #include "services/dashboard/cache/cache.h"
 #include "services/orders/debt.h"
@@ -46,43 +45,26 @@ struct debtor {
 	int64_t allocated_minor;
 };
 
-/* Queues a read of each partner's account. Returns each debt's debtor, or NULL if it has none. */
-static struct debtor **queue_debtors(const struct debts *debts, struct query *q)
-{
-	struct debtor **debtors = arena_zalloc(q->arena, debts->count * sizeof(struct debtor *));
-	struct table by_id;
-
-	table_init(&by_id);
-	for (unsigned i = 0; i < debts->count; i++) {
-		struct str id = debts->items[i].owner.partner_id;
-
-		if (!id.ptr)
-			continue;
-		debtors[i] = table_find(&by_id, hash64(id), table_same_text, &id);
-		if (debtors[i])
-			continue;
-		debtors[i] = arena_zalloc(q->arena, sizeof(struct debtor));
-		debtors[i]->partner_id = id;
-		debtors[i]->account = QUERY_RECORD(
-			q, balance, KEY(KEY_BALANCE, STR("partner"), id, MAIN_LOCATION));
-		table_add(&by_id, hash64(id), debtors[i]);
-	}
-	table_release(&by_id);
-	return debtors;
-}
-
 /* Payments on account settle the oldest orders, so the remaining debt is on the newest. */
 static struct rc remove_settled(struct debts *debts, struct query *q)
 {
-	struct debtor **debtors = queue_debtors(debts, q);
+	struct id_map debtors = ID_MAP(struct debtor, q->arena);
 	unsigned kept = 0;
 
+	FOR_EACH (const struct debt, debt, *debts) {
+		struct str id = debt->owner.partner_id;
+		struct debtor *debtor = id_map_get(&debtors, id);
+
+		if (id.ptr && !debtor->account)
+			debtor->account = QUERY_RECORD(
+				q, balance, KEY(KEY_BALANCE, STR("partner"), id, MAIN_LOCATION));
+	}
 	TRY(query_run(q));
 	for (unsigned i = debts->count; i-- > 0;) {
-		struct debtor *debtor = debtors[i];
+		struct debtor *debtor = id_map_find(&debtors, debts->items[i].owner.partner_id);
 		int64_t left_minor;
 
-		if (!debtor || !debtor->account->has_max_overdue)
+		if (!debtor->account || !debtor->account->has_max_overdue)
 			continue;
 		left_minor = debtor->account->max_overdue - debtor->allocated_minor;
 		debts->items[i].owed_minor = MIN(debts->items[i].owed_minor, left_minor);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "common/adapters/system_clock.h"
+#include "common/base/id_map.h"
 #include "common/base/log.h"
 #include "common/base/memory.h"
 #include "services/dashboard/base/document.h"
@@ -12,7 +13,7 @@
 #define LOG_INTERVAL_MS 60000
 
 struct counter {
-	struct counter *next;
+	struct str key; /* The token's name and the reason. */
 	struct web_rejections value;
 	int64_t next_log_ms;
 };
@@ -20,8 +21,7 @@ struct counter {
 struct rejections {
 	pthread_mutex_t lock;
 	struct arena memory;
-	struct counter *counters;
-	unsigned count;
+	struct id_map counters;
 };
 
 struct rejections *rejections_new(void)
@@ -30,6 +30,7 @@ struct rejections *rejections_new(void)
 
 	pthread_mutex_init(&all->lock, NULL);
 	arena_init(&all->memory, 4096);
+	all->counters = ID_MAP(struct counter, &all->memory);
 	return all;
 }
 
@@ -40,32 +41,17 @@ void rejections_free(struct rejections *all)
 	free(all);
 }
 
-static struct counter *find_counter(const struct rejections *all, struct str name,
-                                    struct str reason)
+static struct counter *counter_for(struct id_map *counters, struct str name, struct str reason,
+                                   struct arena *scratch)
 {
-	for (struct counter *counter = all->counters; counter; counter = counter->next)
-		if (str_eq(counter->value.token_name, name) &&
-		    str_eq(counter->value.reason, reason))
-			return counter;
-	return NULL;
-}
+	struct str key = arena_printf(scratch, "%.*s %.*s", STR_ARG(name), STR_ARG(reason));
+	struct counter *counter;
 
-static struct counter *counter_for(struct rejections *all, struct str name, struct str reason)
-{
-	struct counter *counter = find_counter(all, name, reason);
-
-	if (!counter && all->count >= MAX_REJECTION_COUNTERS) {
-		name = STR("(other)");
-		counter = find_counter(all, name, reason);
-	}
-	if (counter)
-		return counter;
-	counter = arena_zalloc(&all->memory, sizeof(*counter));
-	counter->value.token_name = arena_str(&all->memory, name);
-	counter->value.reason = arena_str(&all->memory, reason);
-	counter->next = all->counters;
-	all->counters = counter;
-	all->count++;
+	if (counters->count >= MAX_REJECTION_COUNTERS && !id_map_find(counters, key))
+		key = arena_printf(scratch, "(other) %.*s", STR_ARG(reason));
+	counter = id_map_intern(counters, key);
+	counter->value.reason = counter->key;
+	counter->value.token_name = str_split(&counter->value.reason, ' ');
 	return counter;
 }
 
@@ -79,7 +65,7 @@ void rejections_record(struct rejections *all, struct str token_name, struct str
 	struct counter *counter;
 
 	pthread_mutex_lock(&all->lock);
-	counter = counter_for(all, name, reason);
+	counter = counter_for(&all->counters, name, reason, scratch);
 	counter->value.count++;
 	if (now_ms >= counter->next_log_ms) {
 		counter->next_log_ms = now_ms + LOG_INTERVAL_MS;
@@ -97,9 +83,9 @@ unsigned rejections_list(struct rejections *all, struct arena *arena,
 	unsigned count = 0;
 
 	pthread_mutex_lock(&all->lock);
-	*out = values = arena_alloc(arena, all->count * sizeof(*values));
-	for (const struct counter *counter = all->counters; counter; counter = counter->next)
-		values[count++] = counter->value;
+	*out = values = arena_alloc(arena, all->counters.count * sizeof(*values));
+	for (unsigned i = all->counters.count; i-- > 0;)
+		values[count++] = ((const struct counter *)all->counters.items)[i].value;
 	pthread_mutex_unlock(&all->lock);
 	return count;
 }

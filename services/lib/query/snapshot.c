@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "common/adapters/system_clock.h"
-#include "common/base/hash.h"
 #include "common/base/timestamp.h"
 #include "common/reference/corrected.h"
 #include "services/lib/table/kind.h"
@@ -20,7 +19,7 @@ struct reference_snapshot *snapshot_new(void)
 
 	s->store = reference_store_new();
 	s->reference = (struct reference){ .store = s->store, .pin = -1 };
-	table_init(&s->known_scopes);
+	s->known_scopes = ID_MAP(struct str, &s->memory);
 	arena_init(&s->memory, 65536);
 	arena_init(&s->scratch, 65536);
 	s->mappings = ID_MAP(struct mapping_saved, &s->memory);
@@ -36,7 +35,6 @@ void snapshot_free(struct reference_snapshot *s)
 	if (!s)
 		return;
 	reference_store_free(s->store);
-	table_release(&s->known_scopes);
 	arena_release(&s->memory);
 	arena_release(&s->scratch);
 	free(s);
@@ -46,11 +44,9 @@ static void add_scope(struct reference_snapshot *s, struct str kind, struct str 
 {
 	struct str name = arena_join(&s->scratch, (struct str[]){ kind, STR(":"), id }, 3), *known;
 
-	if (table_find(&s->known_scopes, hash64(name), table_same_text, &name))
+	if (id_map_find(&s->known_scopes, name))
 		return;
-	known = arena_alloc(&s->memory, sizeof(*known));
-	*known = arena_str(&s->memory, name);
-	table_add(&s->known_scopes, hash64(name), known);
+	known = id_map_intern(&s->known_scopes, name);
 	ARENA_APPEND_N(&s->memory, s->scopes, s->scope_count, s->scope_capacity,
 	               (struct snapshot_scope){ .kind = str_of(known->ptr, kind.len),
 	                                        .id = str_from(*known, kind.len + 1) });
@@ -124,8 +120,7 @@ static void add_mapping(struct reference_snapshot *s, const struct mapping_saved
 
 static void add_decision(struct reference_snapshot *s, const struct item_settled *record)
 {
-	struct item_settlement *sum =
-		id_map_get(&s->settlements, arena_str(&s->memory, record->item_id));
+	struct item_settlement *sum = id_map_intern(&s->settlements, record->item_id);
 
 	sum->kind = arena_str(&s->memory, record->kind);
 	sum->key = arena_str(&s->memory, record->key);
@@ -171,7 +166,7 @@ static void add_pay_rule(struct reference_snapshot *s, const struct message *m,
 		if (!decode_as(s, m, type, &e))
 			return;
 	}
-	rule = id_map_get(&s->pay_rules, arena_str(&s->memory, m->key));
+	rule = id_map_intern(&s->pay_rules, m->key);
 	times = &rule->changes_ms;
 	for (unsigned i = 0; i < (type == kind->defined_type ? 2 : 1); i++)
 		LIST_APPEND(

@@ -73,7 +73,7 @@ struct reference_snapshot {
 	bool has_import_policy, has_strict_imports; /* See import.configured. */
 
 	struct reference_store *store;
-	struct table known_scopes;
+	struct id_map known_scopes;
 	struct arena memory, scratch;
 };
 

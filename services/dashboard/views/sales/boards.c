@@ -247,13 +247,6 @@ static struct rc take_level(struct view *v, const char *kind, struct level *leve
 }
 
 /* Those that have figures in the period, by id. */
-static int compare_units(const void *left, const void *right)
-{
-	const struct unit *a = left, *b = right;
-
-	return str_cmp(a->id, b->id);
-}
-
 static void keep_level(struct level *level)
 {
 	unsigned kept = 0;
@@ -262,7 +255,7 @@ static void keep_level(struct level *level)
 		if (level->units[i].figures->count)
 			level->units[kept++] = level->units[i];
 	level->count = kept;
-	SORT_N(level->units, kept, compare_units);
+	SORT_N(level->units, kept, id_map_by_id);
 }
 
 static struct str parent_of(const struct view *v, const char *kind, struct str id)
@@ -282,7 +275,7 @@ static bool place(const struct view *v, struct level *level, const struct level 
 		struct unit parent = { .id = parent_of(v, level->kind, level->units[i].id) };
 
 		if (!parent.id.ptr || !above->count ||
-		    !bsearch(&parent, above->units, above->count, sizeof(parent), compare_units))
+		    !bsearch(&parent, above->units, above->count, sizeof(parent), id_map_by_id))
 			continue;
 		level->units[i].parent = parent.id;
 		placed = true;
@@ -300,8 +293,7 @@ static void put_level(struct view *v, const struct level *level, const char *abo
 		if (!access_sees(v, str_from_c(level->kind), unit->id))
 			continue;
 		json_open(&v->json, '{');
-		json_put_str(&v->json, "id", unit->id);
-		view_called(v, "name", str_from_c(level->kind), unit->id);
+		view_put_id(v, str_from_c(level->kind), unit->id);
 		if (linked)
 			json_put_str(&v->json, "parent",
 			             above && access_sees(v, str_from_c(above), unit->parent)

@@ -105,12 +105,9 @@ static void flush_candidates(struct order_search *s)
 /* An unlimited search keeps its map small, and therefore never reaches MAX_ORDERS. */
 static struct candidate *row_of(struct order_search *s, struct str order_id)
 {
-	struct candidate *row;
-
 	if (s->unlimited && s->orders.count == CANDIDATES_PER_BATCH)
 		flush_candidates(s);
-	row = id_map_find(&s->orders, order_id);
-	return row ? row : id_map_get(&s->orders, arena_str(s->orders.arena, order_id));
+	return id_map_intern(&s->orders, order_id);
 }
 
 /* Only the order shows whether a payee earned in the unit, so the payees' sums stay separate until

@@ -19,12 +19,11 @@
 
 static void add_to_channel(struct id_map *channels, struct str id, const struct order_share *share)
 {
-	struct channel_cash *channel = id_map_find(channels, id);
+	struct channel_cash *channel;
 
 	if (!share->collected_minor && !share->refunded_minor)
 		return;
-	if (!channel)
-		channel = id_map_get(channels, arena_str(channels->arena, id));
+	channel = id_map_intern(channels, id);
 	channel->collected_minor += share->collected_minor;
 	channel->refunded_minor += share->refunded_minor;
 }

@@ -50,16 +50,14 @@ static void find_scopes(const struct view *v, struct hits *hits)
 	for (unsigned i = 0; i < v->snapshot->scope_count; i++)
 		add_if_matching(v, v->snapshot->scopes[i], hits);
 	FOR_EACH_N (const struct catalog_ids, scanned, v->catalog->kinds, CATALOG_KINDS) {
-		struct snapshot_scope scope = { .kind = str_from_c(scanned->kind) };
-		bool campaigns = str_eq_c(scope.kind, "campaign");
+		const struct catalog_entry *entries = scanned->entries.items;
+		struct str kind = str_from_c(scanned->kind);
 
-		for (unsigned i = 0; (campaigns || !v->snapshot->loaded) && i < scanned->count;
-		     i++) {
-			scope.id = scanned->ids[i];
-			if (campaigns)
-				scope.name = catalog_campaign(v->catalog, scope.id);
-			add_if_matching(v, scope, hits);
-		}
+		if (v->snapshot->loaded && !str_eq_c(kind, "campaign"))
+			continue;
+		FOR_EACH_N (const struct catalog_entry, one, entries, scanned->entries.count)
+			add_if_matching(v, (struct snapshot_scope){ kind, one->id, one->name },
+			                hits);
 	}
 }
 
