@@ -723,8 +723,8 @@ static void a_partner_sees_no_alert_that_divides_by_margin(void **state)
 			.severity = i ? SEVERITY_CRITICAL : SEVERITY_INFO,
 			.level = SEVERITY_INFO,
 			.owner.partner_id = link.id,
-			.measure = STR("revenue"),
-			.denominators = { terms, i + 1, 2 },
+			.measure.name = STR("revenue"),
+			.measure.denominators = { terms, i + 1, 2 },
 		};
 	caches.alerts = (struct firing_alerts){ .items = alerts, .count = 2 };
 	buf_init(&out, NULL);

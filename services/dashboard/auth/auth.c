@@ -209,13 +209,6 @@ struct str auth_event_token_name(const struct auth *auth, const struct http_head
 	return accept_producer(auth, &request) ? request.caller.id : str_of(NULL, 0);
 }
 
-bool auth_may_send_events(const struct auth *auth, const struct http_head *head)
-{
-	SCOPED_ARENA(arena, 4096);
-
-	return auth_event_token_name(auth, head, &arena).ptr != NULL;
-}
-
 /* ---- signed-in users ---- */
 
 static struct user find_user(const struct auth *auth, const struct auth_request *r)

@@ -46,9 +46,7 @@ bool authenticate(struct auth *, struct auth_request *);
 /* Reports whether the request comes from a finance user. The server's thread calls this before it
  * reads a large body. */
 bool auth_may_upload(struct auth *, const struct http_head *);
-/* Reports whether the request has a valid event token. Any thread may call this. */
-bool auth_may_send_events(const struct auth *, const struct http_head *);
-/* Returns the name of that token, or an absent string. Any thread may call this. */
+/* Returns the name of the request's event token, or an absent string. Any thread may call this. */
 struct str auth_event_token_name(const struct auth *, const struct http_head *, struct arena *);
 bool auth_token_matches(struct str authorization, struct str token);
 

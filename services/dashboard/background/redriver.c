@@ -50,7 +50,7 @@ static int64_t on_wake(void *self)
 	struct redriver *redriver = self;
 	const struct redrive_request *request = &redriver->report.request;
 	const struct redrive_state *state = &redriver->report.state;
-	struct rc rc = task_with_actor(&redriver->task, &request->actor, run, redriver);
+	struct rc rc = task_with_session(&redriver->task, &request->actor, run, redriver);
 
 	if (!request->wish.dry) {
 		if (rc_ok(rc))

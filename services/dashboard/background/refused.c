@@ -125,7 +125,7 @@ static void answer(struct refused *refused, struct slot *slot, bool resting)
 	int64_t from_ms = system_now_ms();
 	struct rc rc;
 
-	rc = resting ? OK : task_with_session(&refused->task, read_if_changed, &r);
+	rc = resting ? OK : task_with_session(&refused->task, NULL, read_if_changed, &r);
 	if (!rc_ok(rc) && !slot->topic[0])
 		refused->open = -1;
 	while (r.out.len && r.out.ptr[r.out.len - 1] == '\n')

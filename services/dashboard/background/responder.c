@@ -9,7 +9,6 @@
 #include <stdlib.h>
 
 #include "common/adapters/system_clock.h"
-#include "common/base/limits.h"
 #include "common/base/log.h"
 #include "common/base/memory.h"
 #include "common/base/must.h"
@@ -19,25 +18,16 @@
 #define MAX_ATTEMPTS 5
 #define RETRY_DELAY_MS 200
 
-/* A slot is not reused while it is being sent, so the task reads it without the lock. */
-struct slot {
-	int64_t number, at_ms, until_ms;
-	bool silences;
-	unsigned attempts;
-	struct audit_actor actor;
-	enum response_state state;
-	char alert_key[ALERT_KEY_BYTES + 1], by[LIMIT_ID_BYTES + 1], error_message[240];
-};
-
 struct responder {
 	struct task task;
-	struct slot slots[MAX_RESPONSES];
+	/* A slot is not reused while it is being sent, so the task reads it without the lock. */
+	struct response_report slots[MAX_RESPONSES];
 	int64_t latest; /* This is the number of the latest response. */
 };
 
 /* ---- the background task ---- */
 
-static void record_result(struct responder *responder, struct slot *slot, struct rc rc)
+static void record_result(struct responder *responder, struct response_report *slot, struct rc rc)
 {
 	const char *type = slot->silences ? alert_silenced_type.name : alert_acknowledged_type.name;
 
@@ -56,7 +46,7 @@ static void record_result(struct responder *responder, struct slot *slot, struct
 }
 
 struct response_batch {
-	struct slot *slots[MAX_RESPONSES];
+	struct response_report *slots[MAX_RESPONSES];
 	unsigned count;
 };
 
@@ -68,7 +58,7 @@ static struct rc send_batch(struct session *session, void *argument)
 	struct acknowledge_result result;
 
 	for (unsigned i = 0; i < batch->count; i++) {
-		const struct slot *slot = batch->slots[i];
+		const struct response_report *slot = batch->slots[i];
 
 		items[request.count++] =
 			(struct acknowledgement){ str_from_c(slot->alert_key), str_from_c(slot->by),
@@ -88,7 +78,8 @@ static int64_t on_wake(void *self)
 
 	pthread_mutex_lock(&responder->task.lock);
 	for (unsigned i = 1; i <= MAX_RESPONSES; i++) {
-		struct slot *slot = &responder->slots[(responder->latest + i) % MAX_RESPONSES];
+		struct response_report *slot =
+			&responder->slots[(responder->latest + i) % MAX_RESPONSES];
 
 		if (!slot->number || slot->state != RESPONSE_SENDING)
 			continue;
@@ -100,7 +91,7 @@ static int64_t on_wake(void *self)
 	pthread_mutex_unlock(&responder->task.lock);
 	if (!batch.count)
 		return TASK_IDLE;
-	rc = task_with_actor(&responder->task, &batch.slots[0]->actor, send_batch, &batch);
+	rc = task_with_session(&responder->task, &batch.slots[0]->actor, send_batch, &batch);
 	for (unsigned i = 0; i < batch.count; i++)
 		if (rc.code != RC_TRY_AGAIN || ++batch.slots[i]->attempts == MAX_ATTEMPTS)
 			record_result(responder, batch.slots[i], rc);
@@ -129,7 +120,7 @@ void responder_free(struct responder *responder)
 static bool has_free_slots(const struct responder *responder, unsigned count)
 {
 	for (unsigned i = 1; i <= count; i++) {
-		const struct slot *slot =
+		const struct response_report *slot =
 			&responder->slots[(responder->latest + i) % MAX_RESPONSES];
 
 		if (slot->number && slot->state == RESPONSE_SENDING)
@@ -143,13 +134,13 @@ static void fill_next_slot(struct responder *responder, const struct audit_actor
                            const struct response *response)
 {
 	int64_t number = ++responder->latest;
-	struct slot *slot = &responder->slots[number % MAX_RESPONSES];
+	struct response_report *slot = &responder->slots[number % MAX_RESPONSES];
 
-	*slot = (struct slot){ .number = number,
-		               .actor = *actor,
-		               .at_ms = system_wall_ms(),
-		               .until_ms = response->until_ms,
-		               .silences = response->silences };
+	*slot = (struct response_report){ .number = number,
+		                          .actor = *actor,
+		                          .at_ms = system_wall_ms(),
+		                          .until_ms = response->until_ms,
+		                          .silences = response->silences };
 	snprintf(slot->alert_key, sizeof(slot->alert_key), "%.*s", STR_ARG(response->alert_key));
 	snprintf(slot->by, sizeof(slot->by), "%.*s", STR_ARG(response->by));
 }
@@ -169,25 +160,13 @@ int64_t responder_send(struct responder *responder, const struct audit_actor *ac
 	return first;
 }
 
-unsigned responder_copy(struct responder *responder, struct arena *arena,
-                        struct response_report out[MAX_RESPONSES])
+unsigned responder_copy(struct responder *responder, struct response_report out[MAX_RESPONSES])
 {
 	unsigned count = 0;
 
 	pthread_mutex_lock(&responder->task.lock);
-	for (int64_t number = responder->latest; number > 0 && count < MAX_RESPONSES; number--) {
-		const struct slot *slot = &responder->slots[number % MAX_RESPONSES];
-
-		out[count++] = (struct response_report){
-			.number = slot->number,
-			.response = { arena_str(arena, str_from_c(slot->alert_key)),
-			              arena_str(arena, str_from_c(slot->by)), slot->silences,
-			              slot->until_ms },
-			.at_ms = slot->at_ms,
-			.state = slot->state,
-			.error_message = arena_str(arena, str_from_c(slot->error_message)),
-		};
-	}
+	for (int64_t number = responder->latest; number > 0 && count < MAX_RESPONSES; number--)
+		out[count++] = responder->slots[number % MAX_RESPONSES];
 	pthread_mutex_unlock(&responder->task.lock);
 	return count;
 }

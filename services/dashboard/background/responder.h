@@ -8,6 +8,7 @@
 #ifndef TALLY_DASHBOARD_RESPONDER_H
 #define TALLY_DASHBOARD_RESPONDER_H
 
+#include "common/base/limits.h"
 #include "common/host/config.h"
 #include "services/dashboard/base/problem.h"
 #include "services/lib/admin/audit_recorder.h"
@@ -28,10 +29,14 @@ enum response_state { RESPONSE_SENDING, RESPONSE_SENT, RESPONSE_FAILED };
 
 struct response_report {
 	int64_t number; /* Numbers start at 1 in each process. */
-	struct response response;
+	struct audit_actor actor;
+	char alert_key[ALERT_KEY_BYTES + 1], by[LIMIT_ID_BYTES + 1];
+	bool silences;
+	int64_t until_ms;
 	int64_t at_ms; /* This is the event's timestamp. */
 	enum response_state state;
-	struct str error_message;
+	unsigned attempts;
+	char error_message[240];
 };
 
 struct responder;
@@ -44,8 +49,7 @@ void responder_free(struct responder *);
  * many responses are pending. */
 int64_t responder_send(struct responder *, const struct audit_actor *, const struct response *,
                        unsigned count);
-/* Copies the remembered responses into the arena, newest first, and returns their number. */
-unsigned responder_copy(struct responder *, struct arena *,
-                        struct response_report out[MAX_RESPONSES]);
+/* Copies the remembered responses, newest first, and returns their number. */
+unsigned responder_copy(struct responder *, struct response_report out[MAX_RESPONSES]);
 
 #endif

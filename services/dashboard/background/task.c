@@ -35,33 +35,21 @@ void task_stop(struct task *task)
 	pthread_mutex_destroy(&task->lock);
 }
 
-static struct rc with_session(const struct task *task, struct audit_recorder *audit,
-                              struct rc (*use)(struct session *, void *), void *argument)
+struct rc task_with_session(const struct task *task, const struct audit_actor *actor,
+                            struct rc (*use)(struct session *, void *), void *argument)
 {
+	struct audit_recorder audit;
 	struct session session;
 	SCOPED_ARENA(arena, 65536);
 	struct rc rc;
 
+	if (actor)
+		audit_recorder_init(&audit, task->config, actor);
 	rc = session_open(&session, task->config, &arena);
 	session.redis_options.reads_only = true; /* The dashboard's Redis user may only read. */
-	session.audit = audit;
+	session.audit = actor ? &audit : NULL;
 	if (rc_ok(rc))
 		rc = use(&session, argument);
 	session_close(&session);
-	return rc;
-}
-
-struct rc task_with_session(const struct task *task, struct rc (*use)(struct session *, void *),
-                            void *argument)
-{
-	return with_session(task, NULL, use, argument);
-}
-
-struct rc task_with_actor(const struct task *task, const struct audit_actor *actor,
-                          struct rc (*use)(struct session *, void *), void *argument)
-{
-	struct audit_recorder audit;
-
-	audit_recorder_init(&audit, task->config, actor);
-	return audit_finish(&audit, with_session(task, &audit, use, argument));
+	return actor ? audit_finish(&audit, rc) : rc;
 }

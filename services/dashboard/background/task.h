@@ -30,11 +30,9 @@ struct rc task_start(struct task *, const struct config *, const char *name, tas
 void task_wake(struct task *);
 /* Waits for the current run to end. A long run should poll lane_stopping(). */
 void task_stop(struct task *);
-/* Calls the function with a new session, and then frees the session and its arena. */
-struct rc task_with_session(const struct task *, struct rc (*)(struct session *, void *),
-                            void *argument);
-/* Does the same for a function that writes, and records its changes in the audit trail. */
-struct rc task_with_actor(const struct task *, const struct audit_actor *,
-                          struct rc (*)(struct session *, void *), void *argument);
+/* Calls the function with a new session, and then frees the session and its arena. Changes are
+ * recorded in the audit trail. The actor is NULL for a function that only reads. */
+struct rc task_with_session(const struct task *, const struct audit_actor *,
+                            struct rc (*)(struct session *, void *), void *argument);
 
 #endif

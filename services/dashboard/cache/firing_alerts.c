@@ -8,7 +8,6 @@
 #include "common/host/web_metrics.h"
 #include "services/dashboard/base/request.h"
 #include "services/dashboard/cache/cache.h"
-#include "services/lib/query/alert_labels.h"
 
 #define MAX_METRIC_SERIES 200
 
@@ -38,16 +37,6 @@ static void find_subject(struct firing_alert *alert)
 	}
 }
 
-static void find_measure(struct firing_alert *alert, const struct reference *ref, int64_t now_ms)
-{
-	struct alert_measure measure =
-		alert_measure_of(alert->record.name, &alert->record.labels, ref, now_ms);
-
-	alert->measure = measure.name;
-	alert->denominators = measure.denominators;
-	alert->ratio = measure.denominator.ptr != NULL;
-}
-
 static void add_alert(struct caches *caches, const struct alert *record, struct arena *memory)
 {
 	struct firing_alert a = { .acknowledged = str_eq_c(record->status, "acknowledged") };
@@ -69,7 +58,8 @@ static void add_alert(struct caches *caches, const struct alert *record, struct 
 	a.owner.units = units_of_alert(caches->snapshot, a.record.payee_id, a.record.region_id,
 	                               &a.record.labels, now_ms);
 	find_subject(&a);
-	find_measure(&a, &caches->snapshot->reference, now_ms);
+	a.measure = alert_measure_of(a.record.name, &a.record.labels, &caches->snapshot->reference,
+	                             now_ms);
 	caches->alerts.items[caches->alerts.count++] = a;
 }
 

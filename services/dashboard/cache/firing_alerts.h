@@ -5,6 +5,7 @@
 #ifndef TALLY_DASHBOARD_FIRING_ALERTS_H
 #define TALLY_DASHBOARD_FIRING_ALERTS_H
 
+#include "services/lib/query/alert_labels.h"
 #include "services/lib/query/ownership.h"
 
 #define MAX_FIRING_ALERTS 5000
@@ -21,9 +22,7 @@ struct firing_alert {
 	struct ownership owner;
 	struct str scope_kind, scope_id;     /* The scope that the labels name, if any. */
 	struct str subject_kind, subject_id; /* The order, lead or other record to link to. */
-	struct str measure;                  /* The measure of the alert's value, if known. */
-	struct str_list denominators;        /* The measures by which a ratio is divided. */
-	bool ratio;                          /* The value is a ratio in parts per million. */
+	struct alert_measure measure;
 };
 
 struct firing_alerts {

@@ -136,14 +136,6 @@ static struct opportunity_read queue_opportunity(struct query *q, struct id_map 
 	};
 }
 
-static const struct prospect_opportunity *find_opportunity(const struct opportunity_read *read)
-{
-	FOR_EACH (const struct prospect_opportunity, opportunity, read->prospect->opportunities)
-		if (str_eq(opportunity->opportunity_id, read->id))
-			return opportunity;
-	return read->evicted->opportunity;
-}
-
 /* A dated opportunity is listed in the scopes whose aggregates include it. */
 static struct ownership owner_of(const struct loader *l, const struct prospect_opportunity *o)
 {
@@ -171,8 +163,11 @@ static struct rc read_opportunities(const struct loader *l, enum pending_type ty
 		reads[i] = queue_opportunity(l->query, &customers, members[i].text);
 	TRY(query_run(l->query));
 	for (unsigned i = 0; i < count; i++) {
-		const struct prospect_opportunity *o = find_opportunity(&reads[i]);
+		const struct prospect_opportunity *o =
+			FIND_BY(reads[i].prospect->opportunities, opportunity_id, reads[i].id);
 
+		if (!o)
+			o = reads[i].evicted->opportunity;
 		if (!o || !str_eq_c(o->state, "open"))
 			continue;
 		add_item(l, (struct pending_item){

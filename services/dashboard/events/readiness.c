@@ -23,27 +23,24 @@ struct readiness {
 };
 
 /* Only the orders topic is required, because an older installation can lack the other inputs. */
-static struct rc check_topic(struct readiness *readiness, struct arena *arena)
+static struct rc check_topic(struct readiness *readiness)
 {
 	const struct config *config = readiness->task.config;
 	struct kafka_options kafka;
+	SCOPED_ARENA(arena, 4096);
 
 	if (!readiness->sender) {
-		connection_kafka(config, NULL, arena, &kafka);
+		connection_kafka(config, NULL, &arena, &kafka);
 		TRY(kafka_sender_new(&kafka, &readiness->sender));
 	}
-	return kafka_sender_check(readiness->sender, connection_topic(config, "orders", arena));
+	return kafka_sender_check(readiness->sender, connection_topic(config, "orders", &arena));
 }
 
 static int64_t check_kafka(void *self)
 {
 	struct readiness *readiness = self;
-	struct arena arena;
-	struct rc rc;
+	struct rc rc = check_topic(readiness);
 
-	arena_init(&arena, 4096);
-	rc = check_topic(readiness, &arena);
-	arena_release(&arena);
 	readiness->lacks_topics = rc.code == RC_NOT_FOUND;
 	if (rc_ok(rc)) {
 		readiness->ready_until_ms = readiness->warning_ms =

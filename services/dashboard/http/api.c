@@ -13,7 +13,6 @@
 #include "common/adapters/web/http_gzip.h"
 #include "common/base/hash.h"
 #include "common/base/log.h"
-#include "common/base/timestamp.h"
 #include "services/dashboard/finance/operation.h"
 #include "services/dashboard/finance/upload_files.h"
 #include "services/dashboard/messages/response_messages.h"
@@ -824,8 +823,10 @@ void api_deferred(void *self, const struct http_head *head, struct web_answer *a
 size_t api_body_limit(void *self, const struct http_head *head)
 {
 	struct api *api = self;
+	SCOPED_ARENA(arena, 4096);
 
-	if (str_eq_c(head->path, ROUTE_EVENTS_PATH) && auth_may_send_events(&api->auth, head))
+	if (str_eq_c(head->path, ROUTE_EVENTS_PATH) &&
+	    auth_event_token_name(&api->auth, head, &arena).ptr)
 		return EVENTS_MAX_BODY_BYTES;
 	if (str_starts(head->path, STR("/api/v1/uploads/")) && auth_may_upload(&api->auth, head))
 		return UPLOAD_MAX_BODY_BYTES;

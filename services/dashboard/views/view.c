@@ -6,7 +6,6 @@
 #include "services/dashboard/views/view.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <yyjson.h>
 

@@ -52,9 +52,8 @@ struct rc index_state_read(const struct query *parent, const struct worker *work
 
 /* A range of scores cannot be read from the parts of a key in a cluster, so the range is converted
  * to ranks. An order that arrives between the two reads can shift the page. */
-struct rc payee_orders_read_many(const struct query *parent,
-                                 const struct payee_orders_request *requests, unsigned count,
-                                 struct order_page *out)
+struct rc payee_orders_read(const struct query *parent, const struct payee_orders_request *requests,
+                            unsigned count, struct order_page *out)
 {
 	struct query q = query_on(parent->reader, parent->arena);
 	struct {
@@ -93,12 +92,6 @@ struct rc payee_orders_read_many(const struct query *parent,
 			                      state == INDEX_READY };
 	}
 	return OK;
-}
-
-struct rc payee_orders_read(const struct query *q, const struct payee_orders_request *request,
-                            struct order_page *out)
-{
-	return payee_orders_read_many(q, request, 1, out);
 }
 
 struct key_spec day_orders_key(int32_t utc_day, struct arena *arena)

@@ -35,12 +35,9 @@ struct order_page {
 	bool complete; /* If this is false, the index is not ready and orders may be missing. */
 };
 
-/* Reads one page of a payee's orders, paid or not, newest first. */
+/* Reads one page of a payee's orders, paid or not, newest first, for each request. */
 struct rc payee_orders_read(const struct query *, const struct payee_orders_request *,
-                            struct order_page *out);
-/* Does the same for several requests together. */
-struct rc payee_orders_read_many(const struct query *, const struct payee_orders_request *,
-                                 unsigned count, struct order_page *out);
+                            unsigned count, struct order_page *out);
 
 /* Returns the key that lists the orders placed, paid, refunded or credited on a UTC day. */
 struct key_spec day_orders_key(int32_t utc_day, struct arena *);

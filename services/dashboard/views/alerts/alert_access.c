@@ -30,7 +30,8 @@ static bool matches_hidden_rule(const struct view *v, const struct firing_alert 
 
 static bool active_grant_shows(const struct view *v, const struct firing_alert *alert)
 {
-	return !hides_value(v, alert->scope_kind, alert->measure, &alert->denominators) &&
+	return !hides_value(v, alert->scope_kind, alert->measure.name,
+	                    &alert->measure.denominators) &&
 	       !matches_hidden_rule(v, alert) &&
 	       !access_hides(v, firing_alert_label(alert, "ranked_by")) &&
 	       (!alert->scope_kind.ptr ||

@@ -82,9 +82,9 @@ static void put_alert(struct view *v, const struct firing_alert *alert)
 	json_put_bool(&v->json, "final", record->internal.has_once_ms);
 	if (v->caller->via == VIA_PROXY && v->route->format == FORMAT_JSON)
 		json_put_bool(&v->json, "responds", alert_accepts_response(v, alert));
-	if (alert->measure.ptr) {
-		json_put_str(&v->json, "measure", alert->measure);
-		json_put_bool(&v->json, "ratio", alert->ratio);
+	if (alert->measure.name.ptr) {
+		json_put_str(&v->json, "measure", alert->measure.name);
+		json_put_bool(&v->json, "ratio", alert->measure.denominator.ptr != NULL);
 	}
 	json_close(&v->json, '}');
 }

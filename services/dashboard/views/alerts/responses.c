@@ -100,34 +100,33 @@ static unsigned parse_request(struct view *v, struct response out[MAX_RESPONSES_
 static void put_report(struct view *v, const struct response_report *report)
 {
 	static const char *const states[] = { "sending", "sent", "failed" };
-	const struct response *response = &report->response;
+	struct str error = str_from_c(report->error_message);
 
 	json_open(&v->json, '{');
 	json_put_i64(&v->json, "number", report->number);
-	json_put_text(&v->json, "type", response->silences ? SILENCED : ACKNOWLEDGED);
-	json_put_str(&v->json, "alert_key", response->alert_key);
-	json_put_str(&v->json, "by", response->by);
-	if (response->silences)
-		view_instant(v, "until", response->until_ms);
+	json_put_text(&v->json, "type", report->silences ? SILENCED : ACKNOWLEDGED);
+	json_put_text(&v->json, "alert_key", report->alert_key);
+	json_put_text(&v->json, "by", report->by);
+	if (report->silences)
+		view_instant(v, "until", report->until_ms);
 	view_instant(v, "time", report->at_ms);
 	json_put_text(&v->json, "state", states[report->state]);
 	if (report->state == RESPONSE_FAILED)
 		json_put_str(&v->json, "problem",
-		             str_is_utf8(report->error_message) ? report->error_message
-		                                                : STR("the log says why"));
+		             str_is_utf8(error) ? error : STR("the log says why"));
 	json_close(&v->json, '}');
 }
 
 /* Writes the remembered responses from the given number on. */
 static void put_reports(struct view *v, int64_t number)
 {
-	struct response_report reports[MAX_RESPONSES];
-	unsigned count = responder_copy(v->responder, v->arena, reports);
+	struct response_report *reports = arena_alloc(v->arena, MAX_RESPONSES * sizeof(*reports));
+	unsigned count = responder_copy(v->responder, reports);
 
 	json_put_open(&v->json, "signals", '[');
 	for (unsigned i = 0; i < count; i++)
 		if (reports[i].number >= number &&
-		    (!v->pass || str_eq(reports[i].response.by, v->caller->id)))
+		    (!v->pass || str_eq_c(v->caller->id, reports[i].by)))
 			put_report(v, &reports[i]);
 	json_close(&v->json, ']');
 }
@@ -135,10 +134,9 @@ static void put_reports(struct view *v, int64_t number)
 /* Unknown alerts count as somebody else's, so that the response does not reveal which exist. */
 static bool owns_alert(const struct view *v, struct str alert_key)
 {
-	FOR_EACH (const struct firing_alert, alert, v->caches->alerts)
-		if (str_eq(alert->record.alert_key, alert_key))
-			return alert_accepts_response(v, alert);
-	return false;
+	const struct firing_alert *alert = FIND_BY(v->caches->alerts, record.alert_key, alert_key);
+
+	return alert && alert_accepts_response(v, alert);
 }
 
 /* Queues the responses to all alerts that exist, or none of them. *first receives the first

@@ -5,7 +5,6 @@
  * was killed leaves its claim there; who has a shard now, and how many records wait,
  * is known where Kafka is asked (watch.h).
  */
-#include <stdlib.h>
 
 #include "common/runtime/worker.h"
 #include "services/dashboard/background/timing.h"

@@ -244,7 +244,7 @@ struct rc view_payee_orders(struct view *v)
 	access_select(v, STR("payee"), r->id,
 	              view_period(v, PERIOD_YEAR, snapshot_today(v->snapshot)));
 	list.estimates = !v->pay_withheld;
-	TRY(payee_orders_read(v->query, &request, &page));
+	TRY(payee_orders_read(v->query, &request, 1, &page));
 	if (!page.complete && r->format != FORMAT_JSON)
 		return download_needs_indexes(v);
 	if (page.ids.count > ROUTE_COUNT_MOST && download_over_limit(v))

@@ -6,7 +6,6 @@
  * releases does not have it: there it is the latest day that has figures, at most one later
  * than the latest event's day in UTC, and never after today.
  */
-#include <stdlib.h>
 
 #include "common/base/timestamp.h"
 #include "common/domain/measure.h"

@@ -278,7 +278,7 @@ static struct rc add_orders_of_payees(struct view *v, struct order_search *s,
 		}
 	requests = payees.items;
 	pages = arena_alloc(v->arena, payees.count * sizeof(*pages));
-	TRY(payee_orders_read_many(v->query, requests, payees.count, pages));
+	TRY(payee_orders_read(v->query, requests, payees.count, pages));
 	for (unsigned i = 0; i < payees.count; i++) {
 		requests[i].count = MAX_ORDERS;
 		total += pages[i].total;
@@ -290,7 +290,7 @@ static struct rc add_orders_of_payees(struct view *v, struct order_search *s,
 	s->incomplete = total > MAX_ORDERS;
 	if (s->incomplete)
 		return OK;
-	TRY(payee_orders_read_many(v->query, requests, payees.count, pages));
+	TRY(payee_orders_read(v->query, requests, payees.count, pages));
 	for (unsigned i = 0; i < payees.count; i++)
 		for (uint32_t n = 0; n < pages[i].ids.count; n++)
 			row_of(s, pages[i].ids.items[n]);
