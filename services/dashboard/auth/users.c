@@ -15,8 +15,19 @@ enum column { COLUMN_LOGIN, COLUMN_PAYEE, COLUMN_PARTNER, COLUMN_UNIT, COLUMN_RO
 static const char *const headings[COLUMN_COUNT] = { "login", "payee_id", "partner_id", "unit_id",
 	                                            "dashboard_roles" };
 
-const char *const user_role_names[USER_ROLE_COUNT] = { "seller",  "partner",  "manager",  "analyst",
-	                                               "finance", "operator", "marketing" };
+/* The names are in the order of enum caller_role. */
+static const char *const role_names[USER_ROLE_COUNT] = { "seller",   "partner", "manager",
+	                                                 "analyst",  "finance", "operator",
+	                                                 "marketing" };
+
+void user_roles_put(unsigned roles, struct json *j)
+{
+	json_put_open(j, "roles", '[');
+	for (unsigned i = 0; i < USER_ROLE_COUNT; i++)
+		if (roles >> i & 1)
+			json_str(j, str_from_c(role_names[i]));
+	json_close(j, ']');
+}
 
 struct str login_normalize(struct str login, struct arena *arena)
 {
@@ -65,7 +76,7 @@ static struct rc find_columns(const struct sheet_row *header, uint32_t columns[C
 static unsigned role_named(const char *name)
 {
 	for (unsigned i = 0; i < USER_ROLE_COUNT; i++)
-		if (strcasecmp(name, user_role_names[i]) == 0)
+		if (strcasecmp(name, role_names[i]) == 0)
 			return 1U << i;
 	return 0;
 }

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 
 #include "common/base/id_map.h"
+#include "common/host/json.h"
 #include "services/dashboard/auth/caller.h"
 #include "services/lib/query/snapshot.h"
 
@@ -34,8 +35,8 @@ struct users {
 	struct arena memory;
 };
 
-/* The names are in the order of enum caller_role. */
-extern const char *const user_role_names[USER_ROLE_COUNT];
+/* Writes the names in a mask of enum caller_role as the list `roles`. */
+void user_roles_put(unsigned roles, struct json *);
 
 /* Reads the file, or fails with RC_CONFIG. Release the users in either case. */
 struct rc users_open(struct users *, const char *path);

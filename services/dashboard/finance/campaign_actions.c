@@ -46,18 +46,18 @@ static void put_campaign(struct view *v, const struct campaign *campaign, struct
 
 	json_open(&v->json, '{');
 	json_put_str(&v->json, "id", campaign->campaign_id);
-	view_optional_str(v, "name", campaign->name);
+	json_put_optional(&v->json, "name", campaign->name);
 	json_put_str(&v->json, "status", campaign->status);
 	json_put_time(&v->json, "since", campaign->since_ms);
 	json_put_time(&v->json, "starts", campaign->starts_ms);
 	json_put_time(&v->json, "ends", campaign->ends_ms);
 	json_put_bool(&v->json, "past_end", campaign->ends_ms <= v->now_ms);
 	view_put_figure(v, "budget", campaign->budget_minor);
-	view_put_strings(v, "channels", campaign->channels.items, campaign->channels.count);
+	json_put_strings(&v->json, "channels", campaign->channels.items, campaign->channels.count);
 	view_put_figure(v, "control_ppm", campaign->control_ppm);
 	view_put_figure(v, "capacity", campaign->capacity);
 	if (campaign->approvals.count)
-		view_optional_str(v, "reason",
+		json_put_optional(&v->json, "reason",
 		                  campaign->approvals.items[campaign->approvals.count - 1].reason);
 	json_put_open(&v->json, "actions", '[');
 	for (enum campaign_action action = 0; action < CAMPAIGN_ACTIONS; action++)

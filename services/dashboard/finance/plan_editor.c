@@ -21,7 +21,7 @@ static void put_labels(struct view *v)
 		json_put_text(&v->json, "name", label->name);
 		json_put_text(&v->json, "en", label->english);
 		json_put_text(&v->json, "zh", label->chinese);
-		view_optional_str(v, "offered_if", str_from_c(label->offered_if));
+		json_put_optional(&v->json, "offered_if", str_from_c(label->offered_if));
 		json_close(&v->json, '}');
 	}
 	json_close(&v->json, ']');
@@ -65,17 +65,8 @@ static void put_scopes(struct view *v)
 		                             "channel", "project", "product", "segment" };
 
 	json_put_open(&v->json, "scopes", '{');
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
-		struct str_list ids = snapshot_ids(v->snapshot, str_from_c(names[i]), v->arena);
-
-		json_put_open(&v->json, names[i], '[');
-		for (unsigned k = 0; k < ids.count && k < MAX_SUGGESTIONS; k++) {
-			json_open(&v->json, '{');
-			view_put_id(v, str_from_c(names[i]), ids.items[k]);
-			json_close(&v->json, '}');
-		}
-		json_close(&v->json, ']');
-	}
+	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
+		view_put_published(v, names[i], str_from_c(names[i]), MAX_SUGGESTIONS);
 	json_close(&v->json, '}');
 }
 

@@ -38,19 +38,6 @@ static struct rc put_templates(struct view *v)
 	return OK;
 }
 
-static void put_teams(struct view *v)
-{
-	struct str_list ids = snapshot_ids(v->snapshot, STR("team"), v->arena);
-
-	json_put_open(&v->json, "teams", '[');
-	for (unsigned i = 0; i < ids.count; i++) {
-		json_open(&v->json, '{');
-		view_put_id(v, STR("team"), ids.items[i]);
-		json_close(&v->json, '}');
-	}
-	json_close(&v->json, ']');
-}
-
 struct rc view_setup(struct view *v)
 {
 	const struct company_defined *company = reference_company(v->reference, v->now_ms);
@@ -68,6 +55,6 @@ struct rc view_setup(struct view *v)
 	json_put_i64(&v->json, "plans", v->snapshot->plan_count);
 	json_put_i64(&v->json, "closes", v->snapshot->closed_count);
 	json_put_bool(&v->json, "logins_editable", v->users != NULL);
-	put_teams(v);
+	view_put_published(v, "teams", STR("team"), UINT32_MAX);
 	return put_templates(v);
 }

@@ -24,10 +24,9 @@ static void put_person(struct view *v, struct str id)
 		return;
 	view_put_related(v, "team_id", "team_name", "team", person->team_id);
 	json_put_i64(&v->json, "level", person->level);
-	view_optional_str(v, "rating", person->rating);
+	json_put_optional(&v->json, "rating", person->rating);
 	if (last_ms != horizon_ms && last_ms != INT64_MIN)
-		view_put_day(v, "last_day",
-		             zone_day(reference_zone(v->reference, last_ms), last_ms));
+		view_put_business_day(v, "last_day", last_ms);
 }
 
 struct rc view_people(struct view *v)
@@ -98,11 +97,7 @@ static void put_logins(struct view *v, struct str id)
 			continue;
 		json_open(&v->json, '{');
 		json_put_str(&v->json, "login", users[i].login);
-		json_put_open(&v->json, "roles", '[');
-		for (unsigned role = 0; role < USER_ROLE_COUNT; role++)
-			if (users[i].roles >> role & 1)
-				json_str(&v->json, str_from_c(user_role_names[role]));
-		json_close(&v->json, ']');
+		user_roles_put(users[i].roles, &v->json);
 		json_close(&v->json, '}');
 	}
 	json_close(&v->json, ']');

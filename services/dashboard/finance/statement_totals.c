@@ -6,13 +6,10 @@
 
 void team_put(const struct reference *reference, struct str team_id, struct json *j)
 {
-	struct str name;
-
 	if (!team_id.ptr)
 		return;
-	name = reference_name(reference, STR("team"), team_id);
 	json_put_str(j, "team_id", team_id);
-	json_put_optional(j, "team_name", name);
+	json_put_optional(j, "team_name", reference_name(reference, STR("team"), team_id));
 }
 
 static void put_amounts(const struct statement_issued *statement, const struct pay *previous,
@@ -37,10 +34,8 @@ static void put_amounts(const struct statement_issued *statement, const struct p
 
 static void put_payee(const struct reference *reference, struct str payee_id, struct json *j)
 {
-	struct str name = reference_name(reference, STR("payee"), payee_id);
-
 	json_put_str(j, "payee_id", payee_id);
-	json_put_optional(j, "payee_name", name);
+	json_put_optional(j, "payee_name", reference_name(reference, STR("payee"), payee_id));
 }
 
 struct rc statement_totals_put_absent(struct session *session, int32_t first_day,

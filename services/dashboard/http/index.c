@@ -15,14 +15,6 @@ static void put_item_if(struct view *v, const char *item, bool condition)
 		json_str(&v->json, str_from_c(item));
 }
 
-static void put_roles(struct view *v)
-{
-	json_put_open(&v->json, "roles", '[');
-	for (unsigned i = 0; i < USER_ROLE_COUNT; i++)
-		put_item_if(v, user_role_names[i], v->caller->roles >> i & 1);
-	json_close(&v->json, ']');
-}
-
 static void put_scopes(struct view *v)
 {
 	json_put_open(&v->json, "scopes", '[');
@@ -71,14 +63,14 @@ static void put_user(struct view *v)
 	json_put_open(&v->json, "user", '{');
 	json_put_text(&v->json, "via", via[caller->via]);
 	json_put_str(&v->json, "id", caller->id);
-	view_optional_str(v, "login", caller->login);
+	json_put_optional(&v->json, "login", caller->login);
 	if (caller->payee_id.ptr)
-		view_optional_str(v, "name",
+		json_put_optional(&v->json, "name",
 		                  reference_name(v->reference, STR("payee"), caller->payee_id));
-	put_roles(v);
+	user_roles_put(caller->roles, &v->json);
 	put_scopes(v);
 	put_permissions(v);
-	view_optional_str(v, "sign_out_url", caller->sign_out_url);
+	json_put_optional(&v->json, "sign_out_url", caller->sign_out_url);
 	json_close(&v->json, '}');
 }
 

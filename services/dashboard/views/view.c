@@ -14,7 +14,6 @@
 #include "common/runtime/worker.h"
 #include "services/dashboard/views/access.h"
 #include "services/dashboard/base/document.h"
-#include "services/lib/table/json_text.h"
 
 #define SORT_BUDGET_BYTES ((size_t)8 << 20)
 
@@ -120,8 +119,10 @@ void view_put_locale(struct view *v)
 {
 	const struct company_defined *company = reference_company(v->reference, v->now_ms);
 
-	view_optional_str(v, "timezone", company ? company->timezone : v->caches->company.timezone);
-	view_optional_str(v, "currency", company ? company->currency : v->caches->company.currency);
+	json_put_optional(&v->json, "timezone",
+	                  company ? company->timezone : v->caches->company.timezone);
+	json_put_optional(&v->json, "currency",
+	                  company ? company->currency : v->caches->company.currency);
 }
 
 void view_put_kpis(struct view *v)
@@ -144,11 +145,6 @@ void view_name(struct view *v, struct str name)
 	v->json.comma = false;
 }
 
-void view_optional_str(struct view *v, const char *name, struct str value)
-{
-	json_put_optional(&v->json, name, value);
-}
-
 void view_optional_i64(struct view *v, const char *name, bool present, int64_t value)
 {
 	if (present)
@@ -167,11 +163,6 @@ void view_put_business_day(struct view *v, const char *name, int64_t at_ms)
 	view_put_day(v, name, zone_day(reference_zone(v->reference, at_ms), at_ms));
 }
 
-void view_put_strings(struct view *v, const char *name, const struct str *items, unsigned count)
-{
-	json_put_strings(&v->json, name, items, count);
-}
-
 void view_record(struct view *v, const struct record_type *type, const void *record)
 {
 	record_encode(type, record, json_value(&v->json));
@@ -184,11 +175,6 @@ void view_put_records(struct view *v, const char *name, const struct record_type
 	for (unsigned i = 0; i < count; i++)
 		view_record(v, type, (const char *)items + i * type->size);
 	json_close(&v->json, ']');
-}
-
-void view_put_members(struct view *v, yyjson_val *object)
-{
-	view_put_members_except(v, object, "");
 }
 
 void view_put_members_except(struct view *v, yyjson_val *object, const char *hidden)
@@ -225,6 +211,25 @@ void view_put_scope(struct view *v)
 {
 	json_put_str(&v->json, "kind", v->route->kind);
 	view_put_id(v, v->route->kind, v->route->id);
+}
+
+void view_put_scope_period(struct view *v)
+{
+	view_put_scope(v);
+	json_put_str(&v->json, "period", v->route->period);
+}
+
+void view_put_published(struct view *v, const char *name, struct str kind, unsigned max_count)
+{
+	struct str_list ids = snapshot_ids(v->snapshot, kind, v->arena);
+
+	json_put_open(&v->json, name, '[');
+	for (unsigned i = 0; i < ids.count && i < max_count; i++) {
+		json_open(&v->json, '{');
+		view_put_id(v, kind, ids.items[i]);
+		json_close(&v->json, '}');
+	}
+	json_close(&v->json, ']');
 }
 
 void view_put_related(struct view *v, const char *id_member, const char *name_member,
@@ -272,13 +277,10 @@ void view_integers(struct view *v, const char *name, const struct redis_answer *
 
 void view_instant(struct view *v, const char *name, int64_t ms)
 {
-	char text[24];
-
-	json_name(&v->json, name);
 	if (ms <= 0 || ms > INT64_C(253402300799999))
-		json_none(&v->json);
+		json_put_text(&v->json, name, NULL);
 	else
-		json_str(&v->json, str_of(text, timestamp_format(ms, text)));
+		json_put_time(&v->json, name, ms);
 }
 
 bool view_lies_in(const struct view *v, struct str kind, struct str id)

@@ -19,6 +19,7 @@
 #include "services/dashboard/cache/cache.h"
 #include "services/dashboard/cache/catalog.h"
 #include "common/base/sorter.h"
+#include "services/lib/table/json_text.h"
 
 #define LINKS 3
 #define MAX_LINES_READ 200000 /* This limits the commission lines read for one response. */
@@ -97,22 +98,29 @@ void view_free_sorters(struct view *);
 
 /* A name from data. */
 void view_name(struct view *, struct str name);
-/* These two write nothing for an absent value. */
-void view_optional_str(struct view *, const char *name, struct str value);
+/* Opens an object if it is present, and otherwise writes null. Returns `present`. */
+static inline bool view_open_or_null(struct view *v, const char *name, bool present)
+{
+	json_name(&v->json, name);
+	if (present)
+		json_open(&v->json, '{');
+	else
+		json_none(&v->json);
+	return present;
+}
+/* Writes nothing for an absent value. */
 void view_optional_i64(struct view *, const char *name, bool present, int64_t value);
 /* An instant, ms since 1970, as RFC 3339; null where there is none (0 or less). */
 void view_instant(struct view *, const char *name, int64_t ms);
 void view_put_day(struct view *, const char *name, int32_t day);
 /* Writes a timestamp's date in the company's time zone. */
 void view_put_business_day(struct view *, const char *name, int64_t at_ms);
-void view_put_strings(struct view *, const char *name, const struct str *items, unsigned count);
 /* These two write records in full, without access checks. */
 void view_record(struct view *, const struct record_type *, const void *record);
 void view_put_records(struct view *, const char *name, const struct record_type *,
                       const void *items, unsigned count);
-/* Copies the members of a stored object, except for the worker's private member `_`. */
-void view_put_members(struct view *, struct yyjson_val *object);
-/* Does the same, leaving out the members in a space-separated list. */
+/* Copies the members of a stored object, except for the worker's private member `_` and the members
+ * in a space-separated list. */
 void view_put_members_except(struct view *, struct yyjson_val *object, const char *hidden);
 
 /* What somebody or something is called, where that is known; else no such member. */
@@ -121,6 +129,10 @@ void view_called(struct view *, const char *name, struct str scope_kind, struct 
 void view_put_id(struct view *, struct str kind, struct str id);
 /* Writes `kind`, `id` and `name` of the route's scope. */
 void view_put_scope(struct view *);
+/* Also writes the route's `period`. */
+void view_put_scope_period(struct view *);
+/* Lists the IDs and names of the published scopes of one kind. */
+void view_put_published(struct view *, const char *name, struct str kind, unsigned max_count);
 /* Writes the ID and name of another scope, unless the ID is absent or hidden from the viewer. */
 void view_put_related(struct view *, const char *id_member, const char *name_member,
                       const char *kind, struct str id);

@@ -52,7 +52,7 @@ static void put_link(struct view *v, const char *name, struct str kind, struct s
 void alert_put_reason(struct view *v, const struct alert *alert)
 {
 	if (!str_eq_c(alert->name, "claim_conflict") || access_sees(v, STR("company"), STR("all")))
-		view_optional_str(v, "reason", alert->reason);
+		json_put_optional(&v->json, "reason", alert->reason);
 }
 
 static void put_alert(struct view *v, const struct firing_alert *alert)

@@ -194,7 +194,8 @@ struct rc view_partner(struct view *v)
 
 		json_open(&v->json, '{');
 		json_put_str(&v->json, "id", id);
-		view_optional_str(v, "name", reference_name(v->reference, STR("region"), id));
+		json_put_optional(&v->json, "name",
+		                  reference_name(v->reference, STR("region"), id));
 		json_close(&v->json, '}');
 	}
 	json_close(&v->json, ']');

@@ -35,7 +35,7 @@ static void put_stock(struct view *v, const struct stock *stock)
 	json_open(&v->json, '{');
 	view_put_id(v, STR("product"), stock->product_id);
 	json_put_str(&v->json, "location_id", stock->location_id);
-	view_optional_str(v, "level", level_name(b->level));
+	json_put_optional(&v->json, "level", level_name(b->level));
 	json_put_i64(&v->json, "available", b->amount);
 	view_optional_i64(v, "cover_days", b->has_cover_days, b->cover_days);
 	view_optional_i64(v, "reorder_days", b->has_bound, b->bound);

@@ -50,8 +50,7 @@ struct rc view_advertising(struct view *v)
 	struct aggregates aggregates = query_aggregates(v->query, r->kind, r->id, r->period);
 
 	TRY(query_run(v->query));
-	view_put_scope(v);
-	json_put_str(&v->json, "period", r->period);
+	view_put_scope_period(v);
 	put_funnel(v, aggregates);
 	return OK;
 }
@@ -59,10 +58,8 @@ struct rc view_advertising(struct view *v)
 static int compare_spend(const void *left, const void *right)
 {
 	const struct advertiser *a = left, *b = right;
-	int64_t a_minor = a->aggregates.leads->ad_spend_minor;
-	int64_t b_minor = b->aggregates.leads->ad_spend_minor;
 
-	ORDER_DESCENDING(a_minor, b_minor);
+	ORDER_DESCENDING(a->aggregates.leads->ad_spend_minor, b->aggregates.leads->ad_spend_minor);
 	return str_cmp(a->id, b->id);
 }
 

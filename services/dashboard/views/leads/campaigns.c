@@ -25,18 +25,14 @@ struct rc view_campaign(struct view *v)
 	TRY(query_run(v->query));
 	json_put_str(&v->json, "id", r->id);
 	json_put_str(&v->json, "period", r->period);
-	json_name(&v->json, "campaign");
-	if (campaign->ptr) {
+	if (view_open_or_null(v, "campaign", campaign->ptr)) {
 		yyjson_val *document = document_parse(*campaign, v->arena);
 		int64_t ends_ms;
 
-		json_open(&v->json, '{');
-		view_put_members(v, document);
+		view_put_members_except(v, document, "");
 		if (timestamp_parse(document_text(document, "ends"), &ends_ms))
 			json_put_bool(&v->json, "past_end", ends_ms <= v->now_ms);
 		json_close(&v->json, '}');
-	} else {
-		json_none(&v->json);
 	}
 	view_integers(v, "contacts", contacts);
 	return OK;

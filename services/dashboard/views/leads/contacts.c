@@ -16,7 +16,7 @@ static void put_list(struct view *v, yyjson_val *history, const char *name)
 	yyjson_arr_foreach(rows, i, count, row)
 	{
 		json_open(&v->json, '{');
-		view_put_members(v, row);
+		view_put_members_except(v, row, "");
 		view_called(v, "channel_name", STR("channel"), document_text(row, "channel_id"));
 		view_called(v, "campaign_name", STR("campaign"), document_text(row, "campaign_id"));
 		json_close(&v->json, '}');

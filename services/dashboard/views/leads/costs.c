@@ -46,7 +46,7 @@ static void put_heading(struct view *v, const struct cost_row *row)
 
 	if (row->campaign) {
 		json_put_str(&v->json, "id", row->id);
-		view_optional_str(v, "name", row->campaign->name);
+		json_put_optional(&v->json, "name", row->campaign->name);
 		json_put_str(&v->json, "status", row->campaign->status);
 		if (query_found(row->campaign))
 			json_put_bool(&v->json, "past_end", row->campaign->ends_ms <= v->now_ms);

@@ -22,7 +22,7 @@ static void put_lead(struct view *v, const struct due_lead *lead)
 	view_instant(v, "created", lead->created_ms);
 	json_put_str(&v->json, "step", lead->step);
 	view_instant(v, "due", lead->due_ms);
-	view_put_strings(v, "missed", lead->missed, lead->missed_count);
+	json_put_strings(&v->json, "missed", lead->missed, lead->missed_count);
 	view_instant(v, "since", lead->late_since_ms);
 }
 

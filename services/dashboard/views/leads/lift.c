@@ -124,7 +124,7 @@ static void put_row(struct view *v, const struct lift_row *row)
 	const struct campaign *campaign = row->campaign;
 
 	json_put_str(&v->json, "id", row->id);
-	view_optional_str(v, "name", campaign->name);
+	json_put_optional(&v->json, "name", campaign->name);
 	if (has_groups(row))
 		put_comparison(v, row);
 	else if (campaign->control_ppm == 0)

@@ -31,15 +31,14 @@ static int least_likely_first(const void *left, const void *right)
 		(money_wide)a->weighted_minor * (b->amount_minor ? b->amount_minor : 1) -
 		(money_wide)b->weighted_minor * (a->amount_minor ? a->amount_minor : 1);
 
-	if (difference)
-		return difference < 0 ? -1 : 1;
+	ORDER_ASCENDING(difference, 0);
 	return str_cmp(a->stage, b->stage);
 }
 
 static void put_subtotal(struct view *v, const struct subtotal *sum)
 {
 	json_open(&v->json, '{');
-	view_optional_str(v, "stage", sum->stage);
+	json_put_optional(&v->json, "stage", sum->stage);
 	json_put_i64(&v->json, "pipeline", sum->count);
 	json_put_i64(&v->json, "pipeline_amount", sum->amount_minor);
 	json_put_i64(&v->json, "pipeline_weighted", sum->weighted_minor);
@@ -52,7 +51,7 @@ static void put_row(struct view *v, const struct pending_item *item)
 	json_put_str(&v->json, "opportunity_id", item->id);
 	view_put_related(v, "payee_id", "payee_name", "payee", item->owner.payee_id);
 	view_put_related(v, "segment_id", "segment_name", "segment", item->owner.segment_id);
-	view_optional_str(v, "stage", item->stage);
+	json_put_optional(&v->json, "stage", item->stage);
 	json_put_i64(&v->json, "amount", item->amount_minor);
 	view_optional_i64(v, "probability_ppm", item->has_probability, item->probability_ppm);
 	view_put_day(v, "expected_close", item->day);
@@ -81,8 +80,7 @@ struct rc view_opportunities(struct view *v)
 	int64_t total = 0;
 
 	TRY(cache_refresh(v->caches, CACHE_OPPORTUNITIES));
-	view_put_scope(v);
-	json_put_str(&v->json, "period", r->period);
+	view_put_scope_period(v);
 	json_put_bool(&v->json, "complete", list->complete);
 	view_open_rows(v);
 	FOR_EACH (const struct pending_item, item, *list) {

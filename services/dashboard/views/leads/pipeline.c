@@ -132,8 +132,7 @@ struct rc view_pipeline_members(struct view *v)
 		if (rows[i].actuals.leads->pipeline || find_target(&rows[i]))
 			rows[count++] = rows[i];
 	SORT_N(rows, count, largest_first);
-	view_put_scope(v);
-	json_put_str(&v->json, "period", r->period);
+	view_put_scope_period(v);
 	json_put_i64(&v->json, "total", count);
 	for (int64_t i = view_open_rows(v); i < view_page_end(v, count); i++) {
 		json_open(&v->json, '{');

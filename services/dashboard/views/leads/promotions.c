@@ -54,7 +54,7 @@ static void put_row(struct view *v, struct str kind, const struct result_row *ro
 		json_put_i64(&v->json, "redemption_ppm",
 		             ratio_ppm(result->redemptions, row->coupons_issued));
 	if (row->spellings.count > 1)
-		view_put_strings(v, "spellings", row->spellings.items, row->spellings.count);
+		json_put_strings(&v->json, "spellings", row->spellings.items, row->spellings.count);
 	json_close(&v->json, '}');
 }
 

@@ -6,7 +6,6 @@
 #include "common/adapters/system_clock.h"
 #include "common/base/timestamp.h"
 #include "services/dashboard/views/view.h"
-#include "services/lib/table/json_text.h"
 
 #define BEHIND_MS 5000 /* A shorter lag is normal. */
 

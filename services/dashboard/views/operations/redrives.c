@@ -141,12 +141,8 @@ static void put_report(struct view *v, const struct redrive_report *report)
 {
 	struct str trouble = str_from_c(report->trouble);
 
-	json_name(&v->json, "redrive");
-	if (!report->number) {
-		json_none(&v->json);
+	if (!view_open_or_null(v, "redrive", report->number))
 		return;
-	}
-	json_open(&v->json, '{');
 	json_put_i64(&v->json, "number", report->number);
 	json_put_text(&v->json, "topic", report->request.worker->topic);
 	json_put_bool(&v->json, "dry_run", report->request.wish.dry);

@@ -23,9 +23,7 @@ static struct rc put_found(struct view *v, struct str topic, struct str reason)
 		                    STR_ARG(buf_str(&found)));
 	case REFUSED_FOUND:
 		json_put_bool(&v->json, "pending", false);
-		json_name(&v->json, "found");
-		buf_put(v->json.out, buf_str(&found));
-		v->json.comma = true;
+		json_put_encoded(&v->json, "found", buf_str(&found));
 		break;
 	}
 	return OK;

@@ -10,7 +10,6 @@
 #include "services/dashboard/background/timing.h"
 #include "services/dashboard/views/view.h"
 #include "services/lib/query/shards.h"
-#include "services/lib/table/json_text.h"
 
 #define SHARDS_MOST 1024 /* of a worker */
 
@@ -85,12 +84,8 @@ static void put_shard(struct view *v, int64_t partition, const struct redis_answ
 
 static void put_passed(struct view *v, const struct watch_fleet *watched)
 {
-	json_name(&v->json, "passed");
-	if (!watched || !watched->passed.over_ms) {
-		json_none(&v->json);
+	if (!view_open_or_null(v, "passed", watched && watched->passed.over_ms))
 		return;
-	}
-	json_open(&v->json, '{');
 	json_put_i64(&v->json, "over_ms", watched->passed.over_ms);
 	json_put_i64(&v->json, "incoming", watched->passed.incoming);
 	json_put_i64(&v->json, "committed", watched->passed.committed);
@@ -117,12 +112,8 @@ static void put_times(struct view *v, const struct worker *worker)
 	struct durations durations[TIMING_KINDS];
 	unsigned processes = v->timing ? timing_of(v->timing, worker->name, durations) : 0;
 
-	json_name(&v->json, "times");
-	if (!processes) {
-		json_none(&v->json);
+	if (!view_open_or_null(v, "times", processes))
 		return;
-	}
-	json_open(&v->json, '{');
 	json_put_i64(&v->json, "processes", processes);
 	for (int k = 0; k < TIMING_KINDS; k++) {
 		json_put_open(&v->json, names[k], '{');
@@ -140,13 +131,9 @@ static void put_asked(struct view *v)
 {
 	unsigned addresses, answered;
 
-	json_name(&v->json, "asked");
-	if (!v->timing) {
-		json_none(&v->json);
+	if (!view_open_or_null(v, "asked", v->timing))
 		return;
-	}
 	timing_count(v->timing, &addresses, &answered);
-	json_open(&v->json, '{');
 	json_put_i64(&v->json, "addresses", addresses);
 	json_put_i64(&v->json, "answered", answered);
 	json_close(&v->json, '}');
@@ -172,12 +159,8 @@ static void put_fleet(struct view *v, const struct worker *worker,
 /* Whether Kafka is asked, and what is wrong if it does not answer. */
 static void put_kafka(struct view *v)
 {
-	json_name(&v->json, "kafka");
-	if (!v->watch) {
-		json_none(&v->json);
+	if (!view_open_or_null(v, "kafka", v->watch))
 		return;
-	}
-	json_open(&v->json, '{');
 	json_put_bool(&v->json, "fresh", v->watch->fresh);
 	json_put_str(
 		&v->json, "trouble",

@@ -4,7 +4,6 @@
 #include "services/commissions/component.h"
 #include "services/dashboard/base/document.h"
 #include "services/dashboard/views/access.h"
-#include "services/lib/table/json_text.h"
 
 bool calculation_is_withheld(const struct view *v, struct str payee_id, struct str earned_month,
                              const struct plan_defined *plan,

@@ -27,7 +27,7 @@ static void put_standing(struct view *v, const struct contest_standing *s)
 	json_put_str(&v->json, "entrants", contest->entrants);
 	json_put_str(&v->json, "period", s->period);
 	json_put_str(&v->json, "paid_in", view_period(v, PERIOD_MONTH, s->last_day));
-	view_optional_str(v, "role", contest->role);
+	json_put_optional(&v->json, "role", contest->role);
 	view_put_related(v, "unit_id", "unit_name", s->unit_kind.ptr, contest->unit_id);
 	json_put_i64(&v->json, "threshold", s->threshold);
 	json_put_str(&v->json, "ties", contest->ties.ptr ? contest->ties : STR("first_to_reach"));

@@ -50,7 +50,7 @@ static struct rc put_entries(struct view *v, const struct payee_month *pay,
 			open_entry(v, line, bonuses[k].amount_minor);
 			json_put_str(&v->json, "bonus_id", bonuses[k].bonus_id);
 			view_optional_i64(v, "rank", bonuses[k].has_rank, bonuses[k].rank);
-			view_optional_str(v, "reason", bonuses[k].reason);
+			json_put_optional(&v->json, "reason", bonuses[k].reason);
 			json_close(&v->json, '}');
 		}
 		if (count > 0)

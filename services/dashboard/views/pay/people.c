@@ -67,7 +67,7 @@ static void put_split(struct view *v, yyjson_val *split)
 	json_open(&v->json, '{');
 	yyjson_obj_foreach(split, i, most, name, value)
 	{
-		struct str key = str_of(yyjson_get_str(name), yyjson_get_len(name));
+		struct str key = document_string(name);
 		struct str id = str_of(yyjson_get_str(value), yyjson_get_len(value));
 
 		if (access_hides_term(v, document_text(split, "payee_id"), key))
@@ -77,7 +77,7 @@ static void put_split(struct view *v, yyjson_val *split)
 		view_name(v, key);
 		document_put(value, &v->json);
 		if (str_eq(key, STR("payee_id")))
-			view_optional_str(v, "payee_name",
+			json_put_optional(&v->json, "payee_name",
 			                  reference_name(v->reference, STR("payee"), id));
 		else if (str_eq(key, STR("team_id")))
 			view_called(v, "team_name", STR("team"), id);
@@ -99,6 +99,13 @@ static void put_splits(struct view *v, yyjson_val *splits)
 	json_close(&v->json, ']');
 }
 
+static void put_object_except(struct view *v, yyjson_val *object, const char *hidden)
+{
+	json_open(&v->json, '{');
+	view_put_members_except(v, object, hidden);
+	json_close(&v->json, '}');
+}
+
 static void put_lines(struct view *v, yyjson_val *lines)
 {
 	const char *hidden = access_hides(v, STR("goods_cost")) ? "cost unit_cost" : "";
@@ -108,9 +115,7 @@ static void put_lines(struct view *v, yyjson_val *lines)
 	json_open(&v->json, '[');
 	yyjson_arr_foreach(lines, i, count, line)
 	{
-		json_open(&v->json, '{');
-		view_put_members_except(v, line, hidden);
-		json_close(&v->json, '}');
+		put_object_except(v, line, hidden);
 	}
 	json_close(&v->json, ']');
 }
@@ -128,14 +133,6 @@ static int64_t weights_of(yyjson_val *splits)
 	return sum;
 }
 
-/* The responsible person is the first seller, whom the viewer may not be allowed to see. */
-static void put_deadline(struct view *v, yyjson_val *deadline)
-{
-	json_open(&v->json, '{');
-	view_put_members_except(v, deadline, "payee_id");
-	json_close(&v->json, '}');
-}
-
 static void put_order(struct view *v, yyjson_val *order)
 {
 	size_t i, most;
@@ -144,7 +141,7 @@ static void put_order(struct view *v, yyjson_val *order)
 	json_put_open(&v->json, "order", '{');
 	yyjson_obj_foreach(order, i, most, name, value)
 	{
-		struct str key = str_of(yyjson_get_str(name), yyjson_get_len(name));
+		struct str key = document_string(name);
 
 		if (is_hidden(key) ||
 		    (str_starts(key, STR("partner")) &&
@@ -159,7 +156,8 @@ static void put_order(struct view *v, yyjson_val *order)
 		else if (str_eq(key, STR("lines")))
 			put_lines(v, value);
 		else if (str_ends(key, STR("_deadline")))
-			put_deadline(v, value);
+			/* The responsible person is the first seller, who may be hidden. */
+			put_object_except(v, value, "payee_id");
 		else
 			document_put(value, &v->json);
 	}
@@ -265,14 +263,10 @@ static void put_plan(struct view *v, const struct commission_line *line)
 
 	if (data_decode(&line_type, line->text, &record, v->arena))
 		plan = reference_plan(v->reference, record.plan_id, record.plan_version);
-	json_name(&v->json, "plan");
-	if (plan) {
-		json_open(&v->json, '{');
+	if (view_open_or_null(v, "plan", plan)) {
 		view_instant(v, "valid_from", plan->valid_from_ms);
 		view_instant(v, "valid_to", plan->valid_to_ms);
 		json_close(&v->json, '}');
-	} else {
-		json_none(&v->json);
 	}
 }
 

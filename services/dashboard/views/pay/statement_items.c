@@ -33,14 +33,14 @@ static void put_item(struct view *v, const struct statement_item *item)
 
 	json_open(&v->json, '{');
 	json_put_str(&v->json, "kind", item->kind);
-	view_optional_str(v, "id", item->id);
-	view_optional_str(v, "component_id", line->component_id);
-	view_optional_str(v, "earned_period", line->earned_period);
+	json_put_optional(&v->json, "id", item->id);
+	json_put_optional(&v->json, "component_id", line->component_id);
+	json_put_optional(&v->json, "earned_period", line->earned_period);
 	if (line->time_ms)
 		view_put_business_day(v, "date", line->time_ms);
-	view_optional_str(v, "order_id", line->order_id);
-	view_optional_str(v, "activity_id", item->activity_id);
-	view_optional_str(v, "reason", item->reason);
+	json_put_optional(&v->json, "order_id", line->order_id);
+	json_put_optional(&v->json, "activity_id", item->activity_id);
+	json_put_optional(&v->json, "reason", item->reason);
 	view_optional_i64(v, "basis", item->shows_basis, line->basis_minor);
 	json_put_i64(&v->json, "amount", line->amount_minor);
 	json_close(&v->json, '}');

@@ -41,7 +41,7 @@ static void put_next_tier(struct view *v, const struct totals_window *window)
 	}
 	if (shown) {
 		json_put_str(&v->json, "on", shown->on);
-		view_optional_str(v, "activity", shown->activity);
+		json_put_optional(&v->json, "activity", shown->activity);
 	}
 	if (tier) {
 		view_put_figure(v, "tier_rate_ppm", tier[-1].rate_ppm);
@@ -63,8 +63,8 @@ static void put_calculation(struct view *v, const struct totals_window *window)
 		return;
 	money = component_counts_money(part.component);
 	rate = window_flat_rate(window, &part);
-	view_optional_str(v, "mode", part.component->mode);
-	view_optional_str(v, "basis", part.component->basis);
+	json_put_optional(&v->json, "mode", part.component->mode);
+	json_put_optional(&v->json, "basis", part.component->basis);
 	json_put_text(&v->json, "counts", component_basis_name(part.component));
 	view_optional_i64(v, money ? "rate_ppm" : "item_amount", rate != 0, rate);
 	/* Further sales can change a factor, and dated tiers depend on the sequence of the rows. */
@@ -80,7 +80,7 @@ static void put_window(struct view *v, const struct totals_window *window)
 {
 	json_open(&v->json, '{');
 	json_put_str(&v->json, "component_id", window->component_id);
-	view_optional_str(v, "period", window->period);
+	json_put_optional(&v->json, "period", window->period);
 	json_put_i64(&v->json, "total", window->total_minor);
 	json_put_i64(&v->json, "due", window->due_minor);
 	view_optional_i64(v, "target", window->has_target_minor, window->target_minor);

@@ -61,7 +61,7 @@ static bool ranks_teams(const struct route *r)
 static void put_member(struct view *v, struct str kind, struct str id)
 {
 	json_put_str(&v->json, "id", id);
-	view_optional_str(v, "name", reference_name(v->reference, kind, id));
+	json_put_optional(&v->json, "name", reference_name(v->reference, kind, id));
 	if (!access_sees(v, kind, id))
 		json_put_bool(&v->json, "restricted", true);
 }
@@ -95,8 +95,7 @@ struct rc view_board(struct view *v)
 	if (*total == 0)
 		return no_boards(v);
 	json_put_str(&v->json, "measure", r->measure);
-	view_put_scope(v);
-	json_put_str(&v->json, "period", r->period);
+	view_put_scope_period(v);
 	json_put_i64(&v->json, "total", *total);
 	json_put_i64(&v->json, "ranked", members.count);
 	put_ranks(v, &members);
@@ -207,8 +206,7 @@ struct rc view_members(struct view *v)
 	if (people.count == 0)
 		return view_problem(v, 404, "Nobody", "nobody was credited in this %.*s in %.*s",
 		                    STR_ARG(r->kind), STR_ARG(r->period));
-	view_put_scope(v);
-	json_put_str(&v->json, "period", r->period);
+	view_put_scope_period(v);
 	json_put_str(&v->json, "by",
 	             access_hides(v, kept.measures[0]) ? STR("id") : kept.measures[0]);
 	json_put_i64(&v->json, "total", people.count);

@@ -73,7 +73,7 @@ static void put_range(struct view *v, const char *name, const struct day_range *
 			lead_figures_add(&leads, range->periods[i].leads);
 	}
 	json_put_open(&v->json, name, '{');
-	view_optional_str(v, "period", range->period);
+	json_put_optional(&v->json, "period", range->period);
 	json_put_i64(&v->json, "days", range->end - range->from);
 	if (range->end > range->from) {
 		view_put_day(v, "from", range->from);

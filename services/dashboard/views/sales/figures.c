@@ -15,12 +15,6 @@
 
 #define DAYS_MOST 31
 
-static void put_scope(struct view *v)
-{
-	view_put_scope(v);
-	json_put_str(&v->json, "period", v->route->period);
-}
-
 static struct rc nothing_there(struct view *v)
 {
 	const struct route *r = v->route;
@@ -54,7 +48,7 @@ struct rc view_figures(struct view *v)
 		in_role[i] = query_hash(
 			v->query, ROLE_KEY(KEY_SALES, roles.items[i], r->kind, r->id, r->period));
 	TRY(query_run(v->query));
-	put_scope(v);
+	view_put_scope_period(v);
 	if (str_eq(r->kind, STR("partner")))
 		json_put_bool(&v->json, "paid", partner && partner->has_level);
 	put_figures(v, figures);
@@ -83,7 +77,7 @@ struct rc view_days(struct view *v)
 		days[i] = query_aggregates(v->query, r->kind, r->id,
 		                           view_period(v, PERIOD_DAY, r->first_day + i));
 	TRY(query_run(v->query));
-	put_scope(v);
+	view_put_scope_period(v);
 	json_put_open(&v->json, "days", '[');
 	for (int32_t i = 0; i < count; i++) {
 		some |= aggregates_found(days[i]);
@@ -150,10 +144,8 @@ static const struct candidate *find_month(const struct candidate *days, unsigned
 static void put_first(struct view *v, const char *what, enum period_kind kind, int32_t day,
                       const struct redis_answer *hash)
 {
-	struct period_name name = fiscal_period_of(v->fiscal, kind, day);
-
 	json_put_open(&v->json, what, '{');
-	json_put_str(&v->json, "period", period_str(&name));
+	json_put_str(&v->json, "period", view_period(v, kind, day));
 	view_integers(v, "figures", hash);
 	json_close(&v->json, '}');
 }
@@ -224,15 +216,10 @@ static void put_viewer(struct view *v)
 {
 	const struct web_pass *pass = v->pass;
 
-	json_name(&v->json, "viewer");
-	if (!pass) {
-		json_none(&v->json);
+	if (!view_open_or_null(v, "viewer", pass))
 		return;
-	}
-	json_open(&v->json, '{');
 	json_put_str(&v->json, "kind", pass->kind);
-	json_put_str(&v->json, "id", pass->id);
-	view_called(v, "name", pass->kind, pass->id);
+	view_put_id(v, pass->kind, pass->id);
 	json_put_bool(&v->json, "pay", access_sees_pay(v, pass->id) || pass->pay);
 	if (pass->until_s)
 		json_put_time(&v->json, "until", pass->until_s * MS_PER_SECOND);
@@ -254,7 +241,7 @@ static void put_company(struct view *v)
 		if (boards >> ranked & 1 && !access_hides(v, ranked_name(ranked)))
 			json_str(&v->json, ranked_name(ranked));
 	json_close(&v->json, ']');
-	view_put_strings(v, "roles", v->snapshot->roles.items, v->snapshot->roles.count);
+	json_put_strings(&v->json, "roles", v->snapshot->roles.items, v->snapshot->roles.count);
 	json_put_open(&v->json, "links", '{');
 	for (unsigned i = 0; i < LINKS && v->links; i++)
 		if (v->links[i] && v->links[i][0])

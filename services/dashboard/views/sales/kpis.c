@@ -61,8 +61,7 @@ static int compare_newest_first(const void *left, const void *right)
 {
 	const struct kpi_row *a = left, *b = right;
 
-	if (a->report->last_day != b->report->last_day)
-		return b->report->last_day - a->report->last_day;
+	ORDER_DESCENDING(a->report->last_day, b->report->last_day);
 	return str_cmp(a->kpi->kpi_id, b->kpi->kpi_id);
 }
 

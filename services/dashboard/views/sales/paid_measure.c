@@ -85,7 +85,7 @@ struct paid_measure paid_measure_put(struct view *v)
 	if (paid.measure.ptr) {
 		json_put_open(&v->json, "paid_on", '{');
 		json_put_str(&v->json, "measure", paid.measure);
-		view_optional_str(v, "role", paid.role);
+		json_put_optional(&v->json, "role", paid.role);
 		json_close(&v->json, '}');
 	}
 	return paid;

@@ -41,8 +41,7 @@ static int compare_parts(const void *left, const void *right)
 	const struct part *a = left, *b = right;
 
 	for (size_t i = 0; i < FIELDS; i++)
-		if (a->values[i] != b->values[i])
-			return a->values[i] > b->values[i] ? -1 : 1;
+		ORDER_DESCENDING(a->values[i], b->values[i]);
 	return str_cmp(a->id, b->id);
 }
 

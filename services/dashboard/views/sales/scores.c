@@ -106,7 +106,7 @@ static void put_criteria(struct view *v, const struct scorecard_defined *card)
 	FOR_EACH (const struct scorecard_defined_row, row, card->rows) {
 		json_open(&v->json, '{');
 		json_put_str(&v->json, "measure", row->measure);
-		view_put_strings(v, "of", row->of.items, row->of.count);
+		json_put_strings(&v->json, "of", row->of.items, row->of.count);
 		json_put_i64(&v->json, "from", row->from);
 		json_put_i64(&v->json, "to", row->to);
 		json_put_i64(&v->json, "weight", row->weight);

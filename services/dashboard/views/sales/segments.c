@@ -90,10 +90,8 @@ struct rc view_segments(struct view *v)
 	json_put_i64(&v->json, "company_revenue", company->revenue_minor);
 	json_put_i64(&v->json, "total", count);
 	json_put_bool(&v->json, "complete", ids.complete);
-	view_open_rows(v);
-	for (unsigned i = 0; i < count; i++)
-		if (view_on_page(v, i))
-			put_row(v, &rows[i], company);
+	for (int64_t i = view_open_rows(v); i < view_page_end(v, count); i++)
+		put_row(v, &rows[i], company);
 	json_close(&v->json, ']');
 	return OK;
 }

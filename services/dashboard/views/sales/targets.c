@@ -93,8 +93,7 @@ struct rc view_period_targets(struct view *v)
 	            snapshot_first_unfinished_day(v->snapshot);
 
 	TRY(query_run(v->query));
-	view_put_scope(v);
-	json_put_str(&v->json, "period", r->period);
+	view_put_scope_period(v);
 	json_put_bool(&v->json, "over", over);
 	json_put_open(&v->json, "rows", '[');
 	put_published(v, &p, !over && r->period_kind >= PERIOD_MONTH);
@@ -143,8 +142,7 @@ struct rc view_pacing(struct view *v)
 		}
 	}
 	TRY(query_run(v->query));
-	view_put_scope(v);
-	json_put_str(&v->json, "period", r->period);
+	view_put_scope_period(v);
 	json_put_open(&v->json, "rows", '[');
 	for (unsigned i = 0; i < count; i++)
 		put_published(v, &periods[i], running[i]);
@@ -177,11 +175,9 @@ static bool choose_target(struct target_progress *p, struct str period)
 static int compare_attainment(const void *left, const void *right)
 {
 	const struct target_progress *a = left, *b = right;
-	money_wide lead = (money_wide)a->ranked.actual * b->ranked.target -
-	                  (money_wide)b->ranked.actual * a->ranked.target;
 
-	if (lead)
-		return lead > 0 ? -1 : 1;
+	ORDER_DESCENDING((money_wide)a->ranked.actual * b->ranked.target,
+	                 (money_wide)b->ranked.actual * a->ranked.target);
 	return str_cmp(a->id, b->id);
 }
 
@@ -195,8 +191,7 @@ static struct rc put_ranking(struct view *v, struct str kind, struct target_prog
 		if (choose_target(&rows[i], v->route->period))
 			rows[count++] = rows[i];
 	SORT_N(rows, count, compare_attainment);
-	view_put_scope(v);
-	json_put_str(&v->json, "period", v->route->period);
+	view_put_scope_period(v);
 	json_put_i64(&v->json, "total", count);
 	json_put_bool(&v->json, "complete", complete);
 	for (int64_t i = view_open_rows(v); i < view_page_end(v, count); i++) {

@@ -77,7 +77,7 @@ static void put_scope(struct view *v, const struct snapshot_scope *scope)
 	struct str id = person ? units.team_id : team ? units.city_id : units.region_id;
 
 	open_row(v, scope->kind, scope->id);
-	view_optional_str(v, "name", scope->name);
+	json_put_optional(&v->json, "name", scope->name);
 	if (id.ptr && !str_eq_c(scope->kind, "region") && access_names(v, str_from_c(kind), id)) {
 		json_put_text(&v->json, "parent_kind", kind);
 		view_put_related(v, "parent_id", "parent_name", kind, id);
