@@ -8,6 +8,7 @@
 #include "common/host/metrics.h"
 #include "services/dashboard/background/redriver.h"
 #include "services/dashboard/background/timing.h"
+#include "services/dashboard/base/document.h"
 #include "services/dashboard/http/api.h"
 #include "services/dashboard/base/export.h"
 #include "services/dashboard/http/export_layout.h"
@@ -272,19 +273,36 @@ static struct commission_line line_of(const char *payee, const char *text)
 	return line;
 }
 
+static struct order_payment payment_at(yyjson_val *events, size_t index)
+{
+	yyjson_val *event = yyjson_arr_get(events, index);
+	struct order_payment payment = { .payment_id = document_text(event, "payment_id") };
+
+	assert_true(timestamp_parse(document_text(event, "time"), &payment.time_ms));
+	return payment;
+}
+
 /* As a story of an order with these payments and refunds. */
 static void explain(struct commission_line *lines, unsigned count, const char *payments,
                     const char *refunds)
 {
-	struct str text =
-		arena_printf(&arena, "{\"payments\":[%s],\"refunds\":[%s]}", payments, refunds);
-	yyjson_doc *order = yyjson_read(text.ptr, text.len, YYJSON_READ_NOFLAG);
+	yyjson_val *paid = document_parse(arena_printf(&arena, "[%s]", payments), &arena);
+	yyjson_val *refunded = document_parse(arena_printf(&arena, "[%s]", refunds), &arena);
+	struct order order = { 0 };
 	struct moments moments;
 
-	assert_non_null(order);
-	moments = moments_of_order(yyjson_doc_get_root(order), &arena);
+	assert_true(paid && refunded);
+	for (size_t i = 0; i < yyjson_arr_size(paid); i++)
+		LIST_APPEND(&arena, order.payments, payment_at(paid, i));
+	for (size_t i = 0; i < yyjson_arr_size(refunded); i++) {
+		struct order_payment event = payment_at(refunded, i);
+
+		LIST_APPEND(&arena, order.refunds,
+		            (struct order_refund){ .payment_id = event.payment_id,
+		                                   .time_ms = event.time_ms });
+	}
+	moments = moments_of_order(&order, &arena);
 	lines_explain(lines, count, &moments);
-	yyjson_doc_free(order);
 }
 
 static void nets_follow_from_lines(void **state)

@@ -67,6 +67,16 @@ struct str view_period(const struct view *v, enum period_kind kind, int32_t day)
 	return arena_str(v->arena, period_str(&name));
 }
 
+bool view_select_month(struct view *v, struct str month)
+{
+	int32_t first_day;
+
+	if (!month_parse(month, &first_day))
+		return false;
+	v->at_ms = snapshot_period_ms(v->snapshot, PERIOD_MONTH, first_day);
+	return true;
+}
+
 int64_t view_open_rows(struct view *v)
 {
 	return view_open_list(v, "rows");

@@ -81,6 +81,8 @@ bool view_lies_in(const struct view *, struct str kind, struct str id);
 bool view_includes(const struct view *, const struct ownership *);
 /* Returns the name of the period that contains the day. */
 struct str view_period(const struct view *, enum period_kind, int32_t day);
+/* Makes later access checks use the units at the month's end. Returns false for an invalid name. */
+bool view_select_month(struct view *, struct str month);
 /* Writes `from`, opens the list `rows`, and returns the index of the page's first row. */
 int64_t view_open_rows(struct view *);
 /* Does the same for a list with another name. */

@@ -74,47 +74,23 @@ static int compare_ms(const void *left, const void *right)
 	return *a < *b ? -1 : *a > *b;
 }
 
-static bool time_of(yyjson_val *event, int64_t *ms)
+struct moments moments_of_order(const struct order *order, struct arena *arena)
 {
-	yyjson_val *time = yyjson_obj_get(event, "time");
+	size_t capacity = (size_t)order->payments.count + order->refunds.count;
+	struct moments moments = { arena_alloc(arena, capacity * sizeof(*moments.ms)), 0 };
 
-	return timestamp_parse(str_of(yyjson_get_str(time), yyjson_get_len(time)), ms);
-}
+	FOR_EACH (const struct order_payment, payment, order->payments)
+		moments.ms[moments.count++] = payment->time_ms;
+	FOR_EACH (const struct order_refund, refund, order->refunds) {
+		const struct order_payment *payment =
+			FIND_BY(order->payments, payment_id, refund->payment_id);
 
-/* Did it come after its payment, by their times? Else it may have waited. */
-static bool is_after_payment(yyjson_val *refund, yyjson_val *payments)
-{
-	yyjson_val *wanted = yyjson_obj_get(refund, "payment_id"), *payment;
-	int64_t paid_ms, refunded_ms;
-	size_t i, most;
-
-	yyjson_arr_foreach(payments, i, most, payment)
-	{
-		if (yyjson_equals(yyjson_obj_get(payment, "payment_id"), wanted))
-			return time_of(payment, &paid_ms) && time_of(refund, &refunded_ms) &&
-			       paid_ms < refunded_ms;
-	}
-	return false;
-}
-
-struct moments moments_of_order(yyjson_val *order, struct arena *arena)
-{
-	yyjson_val *payments = yyjson_obj_get(order, "payments");
-	yyjson_val *refunds = yyjson_obj_get(order, "refunds"), *event;
-	size_t i, most, room = yyjson_arr_size(payments) + yyjson_arr_size(refunds) + 1;
-	struct moments moments = { arena_alloc(arena, room * sizeof(*moments.ms)), 0 };
-
-	yyjson_arr_foreach(payments, i, most, event)
-	{
-		moments.count += time_of(event, &moments.ms[moments.count]);
-	}
-	yyjson_arr_foreach(refunds, i, most, event)
-	{
-		if (!is_after_payment(event, payments))
+		/* A refund that is not later than its payment may have waited for it. */
+		if (!payment || payment->time_ms >= refund->time_ms)
 			return (struct moments){ .count = 0 };
-		moments.count += time_of(event, &moments.ms[moments.count]);
+		moments.ms[moments.count++] = refund->time_ms;
 	}
-	qsort(moments.ms, moments.count, sizeof(*moments.ms), compare_ms);
+	SORT_N(moments.ms, moments.count, compare_ms);
 	return moments;
 }
 
@@ -242,10 +218,10 @@ struct rc postings_of_order(struct view *v, const struct order *order, bool bonu
 	return postings_find(v->query, &search, out);
 }
 
-struct rc lines_of_order(struct view *v, yyjson_val *document, const struct order *order,
-                         struct commission_line **out, unsigned *count, bool *complete)
+struct rc lines_of_order(struct view *v, const struct order *order, struct commission_line **out,
+                         unsigned *count, bool *complete)
 {
-	struct moments moments = moments_of_order(document, v->arena);
+	struct moments moments = moments_of_order(order, v->arena);
 	struct stored_postings found;
 
 	TRY(postings_of_order(v, order, false, &found));

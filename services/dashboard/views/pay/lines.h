@@ -13,8 +13,6 @@
 #ifndef TALLY_DASHBOARD_LINES_H
 #define TALLY_DASHBOARD_LINES_H
 
-#include <yyjson.h>
-
 #include "services/dashboard/views/view.h"
 #include "services/lib/pay/explanation/postings.h"
 
@@ -41,7 +39,7 @@ struct moments {
 };
 
 /* None where a refund is not later than its payment: then times do not tell who waited. */
-struct moments moments_of_order(yyjson_val *order, struct arena *);
+struct moments moments_of_order(const struct order *, struct arena *);
 /* By payee and cause, with the nets of each that has certain ones. */
 void lines_explain(struct commission_line *lines, unsigned count, const struct moments *);
 /* Writes the line as an object: id, payee, month, the line's own members, the nets. */
@@ -58,7 +56,7 @@ struct rc postings_of_order(struct view *, const struct order *, bool bonuses,
  * All lines of an order; *complete: no month was left out. Explained only then, since a line
  * that is not there is missing in the nets of all later ones. Makes rounds of its own.
  */
-struct rc lines_of_order(struct view *, yyjson_val *document, const struct order *,
-                         struct commission_line **out, unsigned *count, bool *complete);
+struct rc lines_of_order(struct view *, const struct order *, struct commission_line **out,
+                         unsigned *count, bool *complete);
 
 #endif

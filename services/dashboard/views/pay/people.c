@@ -120,21 +120,9 @@ static void put_lines(struct view *v, yyjson_val *lines)
 	json_close(&v->json, ']');
 }
 
-static int64_t weights_of(yyjson_val *splits)
+static void put_order(struct view *v, yyjson_val *order, const struct order *record)
 {
-	int64_t sum = 0;
-	yyjson_val *split;
-	size_t i, most;
-
-	yyjson_arr_foreach(splits, i, most, split)
-	{
-		sum += yyjson_get_sint(yyjson_obj_get(split, "weight"));
-	}
-	return sum;
-}
-
-static void put_order(struct view *v, yyjson_val *order)
-{
+	int64_t weights = 0;
 	size_t i, most;
 	yyjson_val *name, *value;
 
@@ -163,20 +151,11 @@ static void put_order(struct view *v, yyjson_val *order)
 	}
 	json_close(&v->json, '}');
 	/* Of all who share it: whoever sees a part of the splits knows which part it is. */
-	json_put_i64(&v->json, "weights", weights_of(yyjson_obj_get(order, "splits")));
+	FOR_EACH (const struct order_split, split, record->splits)
+		weights += split->weight;
+	json_put_i64(&v->json, "weights", weights);
 	/* Events that came before what they need: how many, not what. */
-	json_put_i64(&v->json, "waiting",
-	             (int64_t)yyjson_arr_size(yyjson_obj_get(yyjson_obj_get(order, "_"), "held")));
-}
-
-/* From here on people are seen by the unit that they were in at the month's end, as in the pages of
- * that month. */
-static void look_at_month(struct view *v, struct str month)
-{
-	int32_t first_day;
-
-	if (month_parse(month, &first_day))
-		v->at_ms = snapshot_period_ms(v->snapshot, PERIOD_MONTH, first_day);
+	json_put_i64(&v->json, "waiting", record->internal.held.count);
 }
 
 static struct rc decode_order(struct view *v, struct str text, struct order *out)
@@ -205,13 +184,13 @@ static struct rc put_story(struct view *v, yyjson_val *order, struct str text)
 	bool complete;
 
 	TRY(decode_order(v, text, &record));
-	TRY(lines_of_order(v, order, &record, &lines, &count, &complete));
+	TRY(lines_of_order(v, &record, &lines, &count, &complete));
 	TRY(postings_of_order(v, &record, true, &bonuses));
-	put_order(v, order);
+	put_order(v, order, &record);
 	json_put_bool(&v->json, "complete", complete && bonuses.complete);
 	json_put_open(&v->json, "commissions", '[');
 	for (unsigned i = 0; i < count; i++) {
-		look_at_month(v, lines[i].month);
+		view_select_month(v, lines[i].month);
 		if (access_sees_pay(v, lines[i].payee))
 			line_put(v, &lines[i]);
 	}
@@ -221,7 +200,7 @@ static struct rc put_story(struct view *v, yyjson_val *order, struct str text)
 		json_put_open(&v->json, "bonuses", '[');
 	}
 	for (unsigned i = 0; i < bonuses.count; i++) {
-		look_at_month(v, bonuses.items[i].month);
+		view_select_month(v, bonuses.items[i].month);
 		if (access_sees_pay(v, bonuses.items[i].payee_id))
 			line_put_bonus(v, &bonuses.items[i]);
 	}
@@ -282,7 +261,7 @@ static struct rc put_commission(struct view *v, const struct commission_line *ow
 
 	if (order) {
 		TRY(decode_order(v, order_text, &record));
-		TRY(lines_of_order(v, order, &record, &lines, &count, &complete));
+		TRY(lines_of_order(v, &record, &lines, &count, &complete));
 	}
 	for (unsigned i = 0; i < count; i++)
 		if (str_eq(lines[i].id, own->id))
@@ -293,7 +272,7 @@ static struct rc put_commission(struct view *v, const struct commission_line *ow
 	put_plan(v, own);
 	/* A former partner keeps its commission lines, but no longer sees the order. */
 	if (order && sees_order(v, order)) {
-		put_order(v, order);
+		put_order(v, order, &record);
 		put_summary(v, &record);
 	}
 	json_put_bool(&v->json, "complete", complete);
@@ -320,7 +299,7 @@ struct rc view_commission(struct view *v)
 	if (payee.len < 2)
 		return no_commission(v);
 	month = str_from(month, payee.len);
-	look_at_month(v, month);
+	view_select_month(v, month);
 	if (!access_sees_pay(v, str_of(payee.ptr, payee.len - 1)))
 		return no_commission(v);
 	payee.len--;

@@ -27,12 +27,7 @@ static struct str component_key(const struct view *v, struct str payee_id, struc
 
 static bool sees_month(struct view *v, struct str payee_id, struct str month)
 {
-	int32_t first_day;
-
-	if (!month_parse(month, &first_day))
-		return false;
-	v->at_ms = snapshot_period_ms(v->snapshot, PERIOD_MONTH, first_day);
-	return access_sees_pay(v, payee_id) &&
+	return view_select_month(v, month) && access_sees_pay(v, payee_id) &&
 	       !access_withholds_pay(v, STR("payee"), payee_id, month);
 }
 
