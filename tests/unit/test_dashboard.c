@@ -551,6 +551,10 @@ static void a_redrive_is_asked_for(void **state)
 	                                      "\"since\":\"1h\",\"until\":\"2h\"}"),
 	                                  &arena, &r, &problem));
 	assert_true(str_starts(problem.detail, STR("until: must be after since")));
+	/* The inner list has as many elements as "poison" has letters. */
+	assert_false(
+		redrive_request_read(STR("{\"reasons\":[[1,2,3,4,5,6]]}"), &arena, &r, &problem));
+	assert_true(str_starts(problem.detail, STR("reasons: a list of codes")));
 	/* Whatever comes, it is one or has words. */
 	for (int i = 0; i < 20000; i++) {
 		char text[96];

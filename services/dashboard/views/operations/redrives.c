@@ -21,9 +21,9 @@ static bool take_reasons(struct redrive_request *out, yyjson_val *value)
 
 	yyjson_arr_foreach(value, i, count, one)
 	{
-		enum reason reason = reason_find(str_of(yyjson_get_str(one), yyjson_get_len(one)));
+		enum reason reason = reason_find(document_string(one));
 
-		if (!yyjson_is_str(one) || reason == REASON_NONE)
+		if (reason == REASON_NONE)
 			return false;
 		out->wish.filter.reasons[reason] = true;
 		out->wish.filter.any_reason = false;
