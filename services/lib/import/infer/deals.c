@@ -80,37 +80,28 @@ static bool means_won(struct str value)
 	return list_matches(STR(DEFAULT_WON_STAGES), value, false);
 }
 
-struct stage_scan {
-	const struct column *stages;
-	unsigned stage, other;
-	struct str won;
-	uint32_t disputed;
-};
-
-static bool note_dispute(void *self, const struct sheet_row *row)
-{
-	struct stage_scan *scan = self;
-	struct str stage = profile_cell(row, scan->stage), other = profile_cell(row, scan->other);
-	unsigned i = 0;
-
-	if (!other.len || means_won(stage) == list_matches(scan->won, other, false))
-		return true;
-	while (i < scan->stages->value_count && !str_eq(scan->stages->values[i], stage))
-		i++;
-	scan->disputed |= 1U << i;
-	return true;
-}
-
 /* Returns a bit for each stage that the other column contradicts in any row of the file. Stages
  * that the profile does not list share the next bit. */
 static uint32_t find_disputed_stages(const struct profile *p, unsigned stage, unsigned other,
                                      struct str won)
 {
-	struct stage_scan scan = { &p->columns[stage], stage, other, won, 0 };
+	const struct column *stages = &p->columns[stage];
+	uint32_t disputed = 0;
 
-	if (other != NO_COLUMN)
-		profile_scan(p, note_dispute, &scan);
-	return scan.disputed;
+	if (other == NO_COLUMN)
+		return 0;
+	FOR_EACH_DATA_ROW (scan, p) {
+		struct str name = profile_cell(&scan.row, stage);
+		struct str outcome = profile_cell(&scan.row, other);
+		unsigned i = 0;
+
+		if (!outcome.len || means_won(name) == list_matches(won, outcome, false))
+			continue;
+		while (i < stages->value_count && !str_eq(stages->values[i], name))
+			i++;
+		disputed |= 1U << i;
+	}
+	return disputed;
 }
 
 /* In some CRMs, a closed deal stays in its last stage, and only its status changes. */

@@ -11,15 +11,9 @@
 #define MAX_TERMS 32 /* The search for equations takes cubic time. */
 #define MAX_RELATIONS 12
 
-struct review_sums {
-	const struct draft *draft;
-	money_wide *micros; /* There is one sum for each question. */
-};
-
-static bool add_row(void *self, const struct sheet_row *row)
+/* There is one sum for each question. */
+static void add_row(const struct draft *d, const struct sheet_row *row, money_wide *sums)
 {
-	const struct review_sums *totals = self;
-	const struct draft *d = totals->draft;
 	char separator = d->profile.decimal_separator;
 	money_wide amount = cell_micros_at(row, d->amount, separator);
 
@@ -33,36 +27,35 @@ static bool add_row(void *self, const struct sheet_row *row)
 		if (q->column >= row->count)
 			continue;
 		if (q->topic == TOPIC_NUMBER && row->cells[q->column].text.len) {
-			totals->micros[i] += cell_micros_at(row, q->column, separator);
+			sums[i] += cell_micros_at(row, q->column, separator);
 			q->rows++;
 		} else if (q->topic == TOPIC_VALUE &&
 		           str_eq(row->cells[q->column].text, q->value)) {
-			totals->micros[i] += amount;
+			sums[i] += amount;
 			q->rows++;
 		}
 	}
-	return true;
 }
 
 static void add_totals(struct draft *d)
 {
 	struct import_question *review = d->result->review;
 	unsigned count = d->result->review_count;
-	struct review_sums totals = { d, arena_zalloc(d->arena, count * sizeof(money_wide)) };
+	money_wide *sums = arena_zalloc(d->arena, count * sizeof(*sums));
 	bool needs_sums = false;
 
 	for (unsigned i = 0; i < count; i++)
 		needs_sums |= review[i].topic == TOPIC_NUMBER || review[i].topic == TOPIC_VALUE;
 	if (needs_sums)
-		profile_scan(&d->profile, add_row, &totals);
+		FOR_EACH_DATA_ROW (scan, &d->profile)
+			add_row(d, &scan.row, sums);
 	for (unsigned i = 0; i < count; i++) {
-		money_wide cents = totals.micros[i] / CENT;
+		money_wide cents = sums[i] / CENT;
 
 		if (!review[i].rows || cents >= INT64_MAX || cents <= -INT64_MAX ||
 		    (review[i].topic == TOPIC_VALUE && d->amount == NO_COLUMN))
 			continue;
-		review[i].amount =
-			fixed_point_text(d->arena, money_round(totals.micros[i], CENT), 2);
+		review[i].amount = fixed_point_text(d->arena, money_round(sums[i], CENT), 2);
 		if (review[i].topic == TOPIC_VALUE)
 			review[i].samples = message_printf(
 				d->arena, "Rows with this value: %u, with a total of %.*s.",

@@ -214,18 +214,31 @@ static void infer_type(struct profile *p, unsigned index)
 		                                               : COLUMN_TEXT;
 }
 
-void profile_scan(const struct profile *p, bool (*visit)(void *self, const struct sheet_row *),
-                  void *self)
+struct profile_scan profile_scan_open(const struct profile *p)
 {
-	struct row_position at = p->source->first;
-	SCOPED_ARENA(scratch, ROW_ARENA_BYTES);
-	struct sheet_row row;
+	struct profile_scan scan = { .profile = p, .next = p->source->first };
+
+	arena_init(&scan.scratch, ROW_ARENA_BYTES);
+	return scan;
+}
+
+bool profile_scan_next(struct profile_scan *scan)
+{
+	const struct row_source *source = scan->profile->source;
 	struct str group;
 
-	while (row_source_has_more(p->source, at) &&
-	       rc_ok(row_source_read(p->source, &at, &scratch, &row)) &&
-	       (!is_data(p, &row, &group) || visit(self, &row)))
-		arena_clear(&scratch);
+	do {
+		arena_clear(&scan->scratch);
+		if (!row_source_has_more(source, scan->next) ||
+		    !rc_ok(row_source_read(source, &scan->next, &scan->scratch, &scan->row)))
+			return false;
+	} while (!is_data(scan->profile, &scan->row, &group));
+	return true;
+}
+
+void profile_scan_close(struct profile_scan *scan)
+{
+	arena_release(&scan->scratch);
 }
 
 struct first_value {
@@ -233,45 +246,39 @@ struct first_value {
 	uint64_t hash;
 };
 
-struct repetition_scan {
+struct known_repetition {
 	struct str key;
-	unsigned id, column;
-	struct id_map orders;
-	struct first_value *order;
 	enum repetition strongest;
 };
-
-static bool note_repetition(void *self, const struct sheet_row *row)
-{
-	struct repetition_scan *scan = self;
-	struct str id = profile_cell(row, scan->id), text = profile_cell(row, scan->column);
-	enum repetition found = ONE_ROW_EACH;
-
-	if (id.len || !scan->order)
-		scan->order = id_map_intern(&scan->orders, id);
-	if (!scan->order->hash)
-		scan->order->hash = text.len ? hash64(text) : 0;
-	else if (!text.len || row->cells[scan->column].state == CELL_FROM_ABOVE)
-		found = FIRST_ROW_ONLY;
-	else
-		found = scan->order->hash == hash64(text) ? SAME_VALUES : DIFFERENT_VALUES;
-	scan->strongest = MAX(found, scan->strongest);
-	return found != DIFFERENT_VALUES;
-}
 
 enum repetition profile_repetition(const struct profile *p, unsigned id, unsigned column)
 {
 	struct str key = arena_printf(p->arena, "%u %u", id, column);
-	const struct repetition_scan *known = id_map_find(p->repetitions, key);
+	struct known_repetition *known = id_map_find(p->repetitions, key);
 	SCOPED_ARENA(memory, ROW_ARENA_BYTES);
-	struct repetition_scan scan = { .id = id, .column = column };
+	struct id_map orders = ID_MAP(struct first_value, &memory);
+	struct first_value *order = NULL;
 
 	if (known || id >= p->column_count || column >= p->column_count)
 		return known ? known->strongest : ONE_ROW_EACH;
-	scan.orders = ID_MAP(struct first_value, &memory);
-	profile_scan(p, note_repetition, &scan);
-	((struct repetition_scan *)id_map_get(p->repetitions, key))->strongest = scan.strongest;
-	return scan.strongest;
+	known = id_map_get(p->repetitions, key);
+	FOR_EACH_DATA_ROW (scan, p) {
+		struct str number = profile_cell(&scan.row, id);
+		struct str text = profile_cell(&scan.row, column);
+
+		if (number.len || !order)
+			order = id_map_intern(&orders, number);
+		if (!order->hash)
+			order->hash = text.len ? hash64(text) : 0;
+		else if (!text.len || scan.row.cells[column].state == CELL_FROM_ABOVE)
+			known->strongest = MAX(known->strongest, FIRST_ROW_ONLY);
+		else
+			known->strongest =
+				order->hash == hash64(text) ? SAME_VALUES : DIFFERENT_VALUES;
+		if (known->strongest == DIFFERENT_VALUES)
+			break;
+	}
+	return known->strongest;
 }
 
 /* ---- the file ---- */
@@ -308,23 +315,20 @@ static struct rc choose_source(struct profile *p, const struct import_request *r
 struct rc profile_read(const struct import_request *request, struct arena *arena,
                        struct profile *out)
 {
-	struct arena scratch;
-	struct rc rc;
+	SCOPED_ARENA(scratch, ROW_ARENA_BYTES);
 
 	*out = (struct profile){ .arena = arena,
 		                 .dates = request->dates,
 		                 .decimal_separator = request->decimal_separator };
 	out->repetitions = arena_alloc(arena, sizeof(*out->repetitions));
-	*out->repetitions = ID_MAP(struct repetition_scan, arena);
+	*out->repetitions = ID_MAP(struct known_repetition, arena);
 	TRY(choose_source(out, request, is_known_heading));
 	/* Under unknown headings, a row with a value such as "Invoice" looks like the header. */
 	if (has_date(&out->source->header))
 		TRY(choose_source(out, request, is_any_heading));
 	out->column_count = out->source->header.count;
 	out->columns = arena_zalloc(arena, out->column_count * sizeof(*out->columns));
-	arena_init(&scratch, ROW_ARENA_BYTES);
-	rc = read_rows(out, &scratch);
-	arena_release(&scratch);
+	TRY(read_rows(out, &scratch));
 	for (unsigned i = 0; i < out->column_count; i++) {
 		char buffer[SHEET_NAME_BYTES];
 
@@ -332,5 +336,5 @@ struct rc profile_read(const struct import_request *request, struct arena *arena
 		out->columns[i].key = arena_str(arena, word_key(out->columns[i].heading, buffer));
 		infer_type(out, i);
 	}
-	return rc;
+	return OK;
 }

@@ -58,11 +58,24 @@ struct profile {
 /* How the rows that share an ID fill another column. */
 enum repetition { ONE_ROW_EACH, FIRST_ROW_ONLY, SAME_VALUES, DIFFERENT_VALUES };
 
+struct profile_scan {
+	const struct profile *profile;
+	struct row_position next;
+	struct arena scratch;
+	struct sheet_row row; /* This is valid until the next row is read. */
+};
+
+struct profile_scan profile_scan_open(const struct profile *);
+bool profile_scan_next(struct profile_scan *);
+void profile_scan_close(struct profile_scan *);
+/* Reads each data row of the whole file into `scan.row`. The body may leave the loop early. */
+#define FOR_EACH_DATA_ROW(scan, profile)                                                \
+	for (struct profile_scan scan                                                   \
+	     __attribute__((cleanup(profile_scan_close))) = profile_scan_open(profile); \
+	     profile_scan_next(&scan);)
+
 /* Profiles the first file, or its sheet with the most known headings. Bad input is RC_DATA. */
 struct rc profile_read(const struct import_request *, struct arena *, struct profile *out);
-/* Visits the data rows of the whole file until the function returns false. */
-void profile_scan(const struct profile *, bool (*visit)(void *self, const struct sheet_row *),
-                  void *self);
 struct str profile_cell(const struct sheet_row *, unsigned column);
 /* Returns true if the column is empty, or contains only zeros. */
 bool column_is_blank(const struct column *);

@@ -192,47 +192,37 @@ static bool can_list_values(const struct profile *p, unsigned index, enum type_c
 	return true;
 }
 
-struct value_search {
-	struct draft *draft;
-	unsigned column;
-	bool lists_all;
-	struct id_map seen;
-};
-
-static bool note_value(void *self, const struct sheet_row *row)
-{
-	struct value_search *search = self;
-	struct draft *d = search->draft;
-	struct column *column = &d->profile.columns[search->column];
-	struct str text = profile_cell(row, search->column);
-
-	if (!text.len || id_map_find(&search->seen, text))
-		return true;
-	text = arena_str(d->profile.arena, text);
-	id_map_get(&search->seen, text);
-	if (search->seen.count <= MAX_DISTINCT ||
-	    !(search->lists_all || value_answer(d, search->column, text).ptr))
-		return true;
-	if (column->value_count < MAX_VALUES)
-		column->values[column->value_count++] = text;
-	else
-		d->error = DRAFT_MESSAGE(
-			d, "the column %s has over %d values: select its rows with a where line",
-			draft_heading(d, search->column), MAX_VALUES);
-	return !d->error;
-}
-
 /* Adds all further values of a column, or only those that have an answer. Other drafts share the
  * profile, so its columns are copied. */
-static void read_further_values(struct draft *d, unsigned column, bool lists_all)
+static void read_further_values(struct draft *d, unsigned index, bool lists_all)
 {
-	struct value_search search = { d, column, lists_all, ID_MAP(struct str, d->profile.arena) };
-	size_t bytes = d->profile.column_count * sizeof(struct column);
+	struct profile *p = &d->profile;
+	struct id_map seen = ID_MAP(struct str, p->arena);
+	size_t bytes = p->column_count * sizeof(struct column);
+	struct column *column;
 
-	d->profile.columns =
-		memcpy(arena_alloc(d->profile.arena, bytes), d->profile.columns, bytes);
-	d->profile.columns[column].value_count = MAX_DISTINCT;
-	profile_scan(&d->profile, note_value, &search);
+	p->columns = memcpy(arena_alloc(p->arena, bytes), p->columns, bytes);
+	column = &p->columns[index];
+	column->value_count = MAX_DISTINCT;
+	FOR_EACH_DATA_ROW (scan, p) {
+		struct str text = profile_cell(&scan.row, index);
+
+		if (!text.len || id_map_find(&seen, text))
+			continue;
+		text = arena_str(p->arena, text);
+		id_map_get(&seen, text);
+		if (seen.count <= MAX_DISTINCT || !(lists_all || value_answer(d, index, text).ptr))
+			continue;
+		if (column->value_count < MAX_VALUES)
+			column->values[column->value_count++] = text;
+		else
+			d->error = DRAFT_MESSAGE(d,
+			                         "the column %s has over %d values: select its "
+			                         "rows with a where line",
+			                         draft_heading(d, index), MAX_VALUES);
+		if (d->error)
+			break;
+	}
 }
 
 /* Asks about the column as a whole if it has many values, or values that no condition can name. */
@@ -416,19 +406,14 @@ void statuses_put_filters(struct draft *d, const struct statuses *statuses)
 		                           MEANING_BIT(STATUS_CANCELLED)));
 }
 
-struct win_search {
-	unsigned outcome, column;
-	struct str won, value;
-	bool is_found;
-};
-
-static bool find_win(void *self, const struct sheet_row *row)
+static bool occurs_in_win(const struct profile *p, unsigned column, struct str value,
+                          unsigned outcome, struct str won)
 {
-	struct win_search *search = self;
-
-	search->is_found |= list_matches(search->value, profile_cell(row, search->column), false) &&
-	                    list_matches(search->won, profile_cell(row, search->outcome), false);
-	return !search->is_found;
+	FOR_EACH_DATA_ROW (scan, p)
+		if (list_matches(value, profile_cell(&scan.row, column), false) &&
+		    list_matches(won, profile_cell(&scan.row, outcome), false))
+			return true;
+	return false;
 }
 
 void statuses_review_plain(struct draft *d, unsigned outcome, struct str won)
@@ -441,14 +426,10 @@ void statuses_review_plain(struct draft *d, unsigned outcome, struct str won)
 		    !column_has_few_values(column))
 			continue;
 		for (unsigned k = 0; k < column->value_count; k++) {
-			struct win_search search = { outcome, i, won, column->values[k], false };
-
 			start_value_question(d, i, column->values[k]);
-			if (outcome != NO_COLUMN && !has_value_answers(d, i)) {
-				profile_scan(&d->profile, find_win, &search);
-				if (!search.is_found)
-					continue;
-			}
+			if (outcome != NO_COLUMN && !has_value_answers(d, i) &&
+			    !occurs_in_win(&d->profile, i, column->values[k], outcome, won))
+				continue;
 			if (str_eq_c(review_unknown(d, false), "no")) {
 				found.items->meanings[k] = STATUS_CANCELLED;
 				found.count = 1;
