@@ -161,34 +161,25 @@ static void note_campaign(struct overlap *o, const struct row *row, struct ad_co
 	id_map_get(&o->dates, date_of(cost->day_key));
 }
 
-static struct rc note_rows(void *self, struct import_record *const *records, unsigned count)
+static void note_row(struct overlap *o, const struct row *row)
 {
-	struct overlap *o = self;
+	struct campaign_day *day;
+	struct ad_cost *cost;
+	int64_t amount_minor;
 
-	for (unsigned i = 0; i < count; i++) {
-		const struct row *row = rows_read(o->input, records[i]);
-		struct campaign_day *day;
-		struct ad_cost *cost;
-		int64_t amount_minor;
-
-		if (!row ||
-		    !(has_area_id(row) || section_is_advertising(row->link->binding->section)) ||
-		    !row->values[FLD_TIME] || !row->values[FLD_AMOUNT])
-			continue;
-		amount_minor = row_amount_minor(row, FLD_AMOUNT,
-		                                row_currency(row, row->context->currency));
-		cost = id_map_get(&o->in_files, row->record->id);
-		cost->totals =
-			(struct ad_totals){ (uint64_t)amount_minor, count_of(row, FLD_IMPRESSIONS),
-			                    count_of(row, FLD_CLICKS) };
-		if (has_area_id(row))
-			cost->day_key = arena_str(o->days.arena, row_area_key(row));
-		else
-			note_campaign(o, row, cost);
-		day = id_map_get(&o->days, cost->day_key);
-		day->is_area = has_area_id(row);
-	}
-	return OK;
+	if (!row || !(has_area_id(row) || section_is_advertising(row->link->binding->section)) ||
+	    !row->values[FLD_TIME] || !row->values[FLD_AMOUNT])
+		return;
+	amount_minor = row_amount_minor(row, FLD_AMOUNT, row_currency(row, row->context->currency));
+	cost = id_map_get(&o->in_files, row->record->id);
+	cost->totals = (struct ad_totals){ (uint64_t)amount_minor, count_of(row, FLD_IMPRESSIONS),
+		                           count_of(row, FLD_CLICKS) };
+	if (has_area_id(row))
+		cost->day_key = arena_str(o->days.arena, row_area_key(row));
+	else
+		note_campaign(o, row, cost);
+	day = id_map_get(&o->days, cost->day_key);
+	day->is_area = has_area_id(row);
 }
 
 /* Returns NULL if the files cannot repeat the stored cost. */
@@ -447,6 +438,7 @@ static struct rc check_replacements(const struct overlap *o, bool is_complete)
 struct rc ad_overlap_check(struct import_input *input)
 {
 	bool is_complete = input->mapping->policies[POLICY_EXPORTS] == EXPORTS_COMPLETE;
+	struct record_batch batch = { .input = input, .kind = RECORD_COST, .activity = "reading" };
 	struct overlap o = { .input = input,
 		             .dates = ID_MAP(struct str, input->context->memory),
 		             .days = ID_MAP(struct campaign_day, input->context->memory),
@@ -456,8 +448,9 @@ struct rc ad_overlap_check(struct import_input *input)
 
 	if (input->mapping->policies[POLICY_EXPORTS] == EXPORTS_PARTIAL)
 		return OK;
-	TRY(batches_visit(input, RECORD_COST,
-	                  &(struct batch_visitor){ "reading", NULL, note_rows, &o }));
+	while (record_batch_next(&batch, NULL, NULL))
+		for (unsigned i = 0; i < batch.count; i++)
+			note_row(&o, rows_read(input, batch.records[i]));
 	if (!o.days.count)
 		return OK;
 	TRY(redis_admin_scan_names(input->context->session->redis, key_prefix(KEY_COST), on_key,

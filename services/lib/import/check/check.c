@@ -101,9 +101,8 @@ static void add_changes(struct import_result *result, const struct diff *diff)
 	}
 }
 
-static struct rc check_batch(void *self, struct diff *diffs, unsigned count)
+static struct rc check_batch(struct summary *summary, struct diff *diffs, unsigned count)
 {
-	struct summary *summary = self;
 	enum record_kind kind = diffs->kind;
 	struct import_result *result = summary->result;
 
@@ -149,16 +148,16 @@ static struct rc check_batch(void *self, struct diff *diffs, unsigned count)
 static struct rc check_all(struct summary *summary)
 {
 	struct comparison *comparison = summary->comparison;
+	struct pass pass = pass_of(comparison, ALL_KINDS, PASS_WITH_STORED, "checking");
 
 	for (enum bridge_kind kind = 0; kind < BRIDGE_KINDS; kind++)
 		summary->result->bridges.by_currency[kind] =
 			ID_MAP(struct bridge, comparison->context->memory);
 	assumptions_add_proposal(comparison->context, &summary->result->proposal);
 	TRY(dry_run_open(comparison->baseline, &summary->dry_run));
-	TRY(pass_run_all(comparison, &(struct pass){ .activity = "checking",
-	                                             .include_stored = true,
-	                                             .on_batch = check_batch,
-	                                             .self = summary }));
+	while (pass_next(&pass))
+		TRY(check_batch(summary, pass.items, pass.count));
+	TRY(pass.status);
 	summary->result->bridges.example = summary->dry_run.example;
 	return payout_preview_run(
 		summary->dry_run.preview,

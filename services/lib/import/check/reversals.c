@@ -15,7 +15,6 @@
 #include "services/lib/import/vocabulary/number_series.h"
 
 #define LOOKBACK_DAYS 90
-#define BATCH_ORDERS 2048
 
 struct sales_document {
 	struct str id, key; /* The key consists of the amount, currency and customer. */
@@ -147,9 +146,9 @@ static struct rc add_stored(struct reversals *r)
 
 	TRY(order_log_read(baseline->context->session, fleet,
 	                   (first_day - LOOKBACK_DAYS) * MS_PER_DAY, on_record, r));
-	for (unsigned start = 0; start < r->stored_ids.count; start += BATCH_ORDERS) {
+	for (unsigned start = 0; start < r->stored_ids.count; start += BATCH_RECORDS) {
 		struct str *ids = (struct str *)r->stored_ids.items + start, *documents;
-		unsigned count = MIN(r->stored_ids.count - start, BATCH_ORDERS);
+		unsigned count = MIN(r->stored_ids.count - start, BATCH_RECORDS);
 
 		arena_clear(baseline->context->batch);
 		TRY(stored_orders_read(baseline, ids, count, &documents));

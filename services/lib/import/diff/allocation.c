@@ -135,24 +135,18 @@ static struct rc scan_stored_orders(struct allocation *a)
 	return OK;
 }
 
-static struct rc collect_orders(void *self, struct diff *diffs, unsigned count)
+static void collect_order(struct allocation *a, const struct diff *diff)
 {
-	struct allocation *a = self;
+	struct import_record *record = diff->record;
+	const struct str *account = id_map_find(
+		&a->accounts, account_of(diff->currency, diff->customer_key, diff->context->batch));
 
-	for (const struct diff *diff = diffs; diff < diffs + count; diff++) {
-		struct import_record *record = diff->record;
-		const struct str *account =
-			id_map_find(&a->accounts, account_of(diff->currency, diff->customer_key,
-		                                             a->comparison->context->batch));
-
-		if (account && !record->invalid && !record->credit_note && !diff->cancelled)
-			*(struct unpaid_order *)id_map_get(&a->orders, record->id) =
-				(struct unpaid_order){ record->id,         record,
-				                       *account,           diff->ordered_ms,
-				                       diff->unpaid_minor, diff->inferred_minor,
-				                       diff->inferred_ms };
-	}
-	return OK;
+	if (account && !record->invalid && !record->credit_note && !diff->cancelled)
+		*(struct unpaid_order *)id_map_get(&a->orders, record->id) =
+			(struct unpaid_order){ record->id,         record,
+			                       *account,           diff->ordered_ms,
+			                       diff->unpaid_minor, diff->inferred_minor,
+			                       diff->inferred_ms };
 }
 
 static int by_account_and_time(const void *left, const void *right)
@@ -222,13 +216,13 @@ struct rc allocation_prepare(struct comparison *comparison, struct allocation **
 
 struct rc allocation_run(struct allocation *a)
 {
-	if (!a->receipts.count)
-		return OK;
-	TRY(pass_run(a->comparison, RECORD_ORDER,
-	             &(struct pass){ .activity = "allocating payments",
-	                             .include_stored = true,
-	                             .on_batch = collect_orders,
-	                             .self = a }));
+	struct pass pass =
+		pass_of(a->comparison, RECORD_ORDER, PASS_WITH_STORED, "allocating payments");
+
+	while (a->receipts.count && pass_next(&pass))
+		FOR_EACH (const struct diff, diff, pass)
+			collect_order(a, diff);
+	TRY(pass.status);
 	allocate(a);
 	return OK;
 }

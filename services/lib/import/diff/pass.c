@@ -26,28 +26,35 @@ static const struct {
 	                         undo_participant, &participant_model },
 };
 
-struct running_pass {
-	struct comparison *comparison;
-	enum record_kind kind;
-	const struct pass *pass;
-};
+struct pass pass_of(struct comparison *comparison, enum record_kind kind, enum pass_scope scope,
+                    const char *activity)
+{
+	return (struct pass){
+		.comparison = comparison,
+		.scope = scope,
+		.has_all_kinds = kind == ALL_KINDS,
+		.batch = { .input = comparison->input,
+		           .kind = kind == ALL_KINDS ? RECORD_ORDER : kind,
+		           .activity = activity },
+	};
+}
 
 static bool is_selected(void *self, const struct import_record *record)
 {
-	const struct running_pass *run = self;
-	enum record_outcome outcome = *comparison_outcome(run->comparison, record);
+	const struct pass *pass = self;
+	enum record_outcome outcome = *comparison_outcome(pass->comparison, record);
 
-	if (outcome == RECORD_UNCHANGED && run->pass->skip_unchanged)
+	if (outcome == RECORD_UNCHANGED && pass->scope == PASS_CHANGED)
 		return false;
-	return record->first || outcome == RECORD_CHANGED || run->pass->include_stored;
+	return record->first || outcome == RECORD_CHANGED || pass->scope == PASS_WITH_STORED;
 }
 
-static struct rc compare_batch(void *self, struct import_record *const *records, unsigned count)
+static struct rc compare_batch(struct pass *pass, struct import_record *const *records,
+                               unsigned count)
 {
-	const struct running_pass *run = self;
-	struct comparison *comparison = run->comparison;
+	struct comparison *comparison = pass->comparison;
 	struct diff *diffs = arena_alloc(comparison->context->batch, count * sizeof(*diffs));
-	enum record_kind kind = run->kind;
+	enum record_kind kind = pass->batch.kind;
 
 	for (unsigned i = 0; i < count; i++)
 		diffs[i] = (struct diff){
@@ -69,22 +76,20 @@ static struct rc compare_batch(void *self, struct import_record *const *records,
 		diffs[i].rows = rows_read(comparison->input, records[i]);
 		(comparison->baseline->undone ? kinds[kind].undo : kinds[kind].compare)(&diffs[i]);
 	}
-	return run->pass->on_batch ? run->pass->on_batch(run->pass->self, diffs, count) : OK;
-}
-
-struct rc pass_run(struct comparison *comparison, enum record_kind kind, const struct pass *pass)
-{
-	struct running_pass run = { comparison, kind, pass };
-	struct batch_visitor visitor = { pass->activity, is_selected, compare_batch, &run };
-
-	return batches_visit(comparison->input, kind, &visitor);
-}
-
-struct rc pass_run_all(struct comparison *comparison, const struct pass *pass)
-{
-	for (enum record_kind kind = 0; kind <= RECORD_LAST_STORED; kind++)
-		TRY(pass_run(comparison, kind, pass));
+	pass->items = diffs;
+	pass->count = count;
 	return OK;
+}
+
+bool pass_next(struct pass *pass)
+{
+	while (!record_batch_next(&pass->batch, is_selected, pass)) {
+		if (!pass->has_all_kinds || pass->batch.kind == RECORD_LAST_STORED)
+			return false;
+		pass->batch.kind++;
+	}
+	pass->status = compare_batch(pass, pass->batch.records, pass->batch.count);
+	return rc_ok(pass->status);
 }
 
 struct rc pass_prepare_undo(struct baseline *baseline)
@@ -98,11 +103,12 @@ struct rc pass_prepare_undo(struct baseline *baseline)
 struct rc pass_load_histories(struct comparison *comparison)
 {
 	for (enum record_kind kind = RECORD_DEAL; kind <= RECORD_LAST_STORED; kind++) {
+		struct pass pass = pass_of(comparison, kind, PASS_WITH_STORED, "finding changes");
+
 		/* The diffs are discarded. Calculating them requests the necessary histories. */
-		if (!comparison->baseline->undone)
-			TRY(pass_run(comparison, kind,
-			             &(struct pass){ .activity = "finding changes",
-			                             .include_stored = true }));
+		while (!comparison->baseline->undone && pass_next(&pass))
+			continue;
+		TRY(pass.status);
 		TRY(record_histories_load(comparison->baseline, kinds[kind].model));
 	}
 	return OK;

@@ -8,17 +8,27 @@
 
 #include "services/lib/import/diff/core/diff.h"
 
-struct pass {
-	const char *activity;
-	bool skip_unchanged;
-	bool include_stored; /* Also compare the records that have no rows. */
-	/* If set, this receives each batch. Records may have become invalid in the comparison. */
-	struct rc (*on_batch)(void *self, struct diff *, unsigned count);
-	void *self;
+#define ALL_KINDS RECORD_KINDS
+
+enum pass_scope {
+	PASS_CHANGED,     /* Skip the records that the check found to be unchanged. */
+	PASS_IN_FILES,    /* Compare the records that have rows, or that the check found changed. */
+	PASS_WITH_STORED, /* Also compare the other records that have no rows. */
 };
 
-struct rc pass_run(struct comparison *, enum record_kind, const struct pass *);
-struct rc pass_run_all(struct comparison *, const struct pass *);
+struct pass {
+	struct comparison *comparison;
+	enum pass_scope scope;
+	bool has_all_kinds;
+	struct record_batch batch;
+	struct diff *items; /* Their records may have become invalid in the comparison. */
+	unsigned count;
+	struct rc status;
+};
+
+struct pass pass_of(struct comparison *, enum record_kind, enum pass_scope, const char *activity);
+/* Calculates the next batch of diffs. Once this returns false, the caller must check `status`. */
+bool pass_next(struct pass *);
 
 /* Finds the import to undo, and adds the records of all kinds that it changed. */
 struct rc pass_prepare_undo(struct baseline *);

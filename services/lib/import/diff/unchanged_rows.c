@@ -50,19 +50,13 @@ static bool is_in_scope(const struct order_history *history, struct order_scope 
 	return true;
 }
 
-static struct rc note_matches(void *self, struct diff *diffs, unsigned count)
-{
-	for (const struct diff *diff = diffs; diff < diffs + count; diff++)
-		if (!diff->events && !diff->record->invalid && diff->record->first)
-			*(struct import_record *)id_map_get(self, diff->record->id) = *diff->record;
-	return OK;
-}
-
 static struct rc compare_reading(struct baseline *baseline, struct import_input *input,
                                  struct reading *reading)
 {
 	struct baseline copy = baseline_of(input);
 	struct comparison comparison = comparison_of(&copy);
+	struct pass pass =
+		pass_of(&comparison, RECORD_ORDER, PASS_IN_FILES, "finding unchanged rows");
 
 	copy.destinations[RECORD_ORDER] = baseline->destinations[RECORD_ORDER];
 	/* A mapping that cannot read the files matches no order. */
@@ -82,10 +76,12 @@ static struct rc compare_reading(struct baseline *baseline, struct import_input 
 		else
 			r->invalid = true;
 	}
-	return pass_run(&comparison, RECORD_ORDER,
-	                &(struct pass){ .activity = "finding unchanged rows",
-	                                .on_batch = note_matches,
-	                                .self = &reading->matches });
+	while (pass_next(&pass))
+		FOR_EACH (const struct diff, diff, pass)
+			if (!diff->events && !diff->record->invalid && diff->record->first)
+				*(struct import_record *)id_map_get(
+					&reading->matches, diff->record->id) = *diff->record;
+	return pass.status;
 }
 
 /* Reads the files separately and silently, into the arena. */

@@ -290,10 +290,7 @@ struct rc history_load(struct baseline *baseline)
 	const struct destination *orders = &baseline->destinations[RECORD_ORDER];
 	int32_t first_day;
 
-	TRY(stored_orders_visit(baseline,
-	                        &(struct order_visitor){ .activity = "finding stored orders",
-	                                                 .visit = survey_order,
-	                                                 .self = &scan }));
+	TRY(stored_orders_visit(baseline, "finding stored orders", NULL, survey_order, &scan));
 	survey_receipts(&scan);
 	if (scan.earliest_ms == INT64_MAX)
 		return OK;

@@ -179,9 +179,8 @@ struct rc missing_confirm(struct baseline *baseline)
 	baseline->similar_orders = ID_MAP(struct similar_order, baseline->context->memory);
 	baseline->missing = arena_alloc(baseline->context->memory,
 	                                IMPORT_MAX_LISTED * sizeof(*baseline->missing));
-	TRY(stored_orders_visit(baseline,
-	                        &(struct order_visitor){ "finding missing orders", is_missing,
-	                                                 confirm_order, baseline }));
+	TRY(stored_orders_visit(baseline, "finding missing orders", is_missing, confirm_order,
+	                        baseline));
 	if (baseline->missing_count && missing_is_undecided(baseline->input->mapping))
 		IMPORT_WARN(baseline->context,
 		            "stored orders of this source and date range that the files lack: %u; "

@@ -7,11 +7,6 @@
 
 #define UNREADABLE "the stored order is unreadable: run tallyctl verify"
 
-struct order_visit {
-	const struct baseline *baseline;
-	const struct order_visitor *visitor;
-};
-
 struct rc stored_orders_read(const struct baseline *baseline, struct str *ids, unsigned count,
                              struct str **out)
 {
@@ -39,40 +34,33 @@ bool stored_order_decode(struct import_context *context, struct import_record *r
 	return false;
 }
 
-static bool selects(void *self, const struct import_record *record)
+struct rc stored_orders_visit(const struct baseline *baseline, const char *activity,
+                              record_filter *selects, order_visitor *visit, void *self)
 {
-	const struct order_visitor *visitor = ((const struct order_visit *)self)->visitor;
+	struct record_batch batch = { .input = baseline->input,
+		                      .kind = RECORD_ORDER,
+		                      .activity = activity };
+	struct import_context *context = baseline->context;
 
-	return !visitor->selects || visitor->selects(visitor->self, record);
-}
+	while (record_batch_next(&batch, selects, self)) {
+		struct str *ids = arena_alloc(context->batch, batch.count * sizeof(*ids));
+		struct str *documents;
 
-static struct rc visit_batch(void *self, struct import_record *const *records, unsigned count)
-{
-	const struct order_visit *visit = self;
-	struct import_context *context = visit->baseline->context;
-	struct str *ids = arena_alloc(context->batch, count * sizeof(*ids)), *documents;
+		for (unsigned i = 0; i < batch.count; i++)
+			ids[i] = batch.records[i]->id;
+		TRY(stored_orders_read(baseline, ids, batch.count, &documents));
+		for (unsigned i = 0; i < batch.count; i++) {
+			struct import_record *record = batch.records[i];
+			const struct row *rows = rows_read(baseline->input, record);
+			struct order order;
+			bool is_readable =
+				stored_order_decode(context, record, rows, documents[i], &order);
 
-	for (unsigned i = 0; i < count; i++)
-		ids[i] = records[i]->id;
-	TRY(stored_orders_read(visit->baseline, ids, count, &documents));
-	for (unsigned i = 0; i < count; i++) {
-		const struct row *rows = rows_read(visit->baseline->input, records[i]);
-		struct order order;
-		bool is_readable =
-			stored_order_decode(context, records[i], rows, documents[i], &order);
-
-		visit->visitor->visit(visit->visitor->self, records[i], rows,
-		                      is_readable && order.has_created_ms ? &order : NULL);
+			visit(self, record, rows,
+			      is_readable && order.has_created_ms ? &order : NULL);
+		}
 	}
 	return OK;
-}
-
-struct rc stored_orders_visit(const struct baseline *baseline, const struct order_visitor *visitor)
-{
-	struct order_visit visit = { baseline, visitor };
-	struct batch_visitor batches = { visitor->activity, selects, visit_batch, &visit };
-
-	return batches_visit(baseline->input, RECORD_ORDER, &batches);
 }
 
 static bool has_credit_number(void *self, const struct import_record *record)
@@ -107,7 +95,6 @@ struct rc replace_stored_sales(struct baseline *baseline)
 {
 	if (!baseline->input->mapping->numbers[NUMBERS_CREDIT].len)
 		return OK;
-	return stored_orders_visit(
-		baseline, &(struct order_visitor){ "finding stored credit notes", has_credit_number,
-	                                           replace_sale, baseline->input });
+	return stored_orders_visit(baseline, "finding stored credit notes", has_credit_number,
+	                           replace_sale, baseline->input);
 }

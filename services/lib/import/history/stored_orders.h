@@ -13,16 +13,11 @@ struct rc stored_orders_read(const struct baseline *, struct str *ids, unsigned 
 bool stored_order_decode(struct import_context *, struct import_record *, const struct row *rows,
                          struct str document, struct order *out);
 
-struct order_visitor {
-	const char *activity;
-	bool (*selects)(void *self, const struct import_record *); /* NULL selects all records. */
-	/* The order is NULL unless it is stored and readable. */
-	void (*visit)(void *self, struct import_record *, const struct row *rows,
-	              const struct order *);
-	void *self;
-};
-
-struct rc stored_orders_visit(const struct baseline *, const struct order_visitor *);
+/* The order is NULL unless it is stored and readable. */
+typedef void order_visitor(void *self, struct import_record *, const struct row *rows,
+                           const struct order *);
+struct rc stored_orders_visit(const struct baseline *, const char *activity, record_filter *,
+                              order_visitor *, void *self);
 /* A stored order cannot become a credit note. If `credit_numbers` lists one, it is marked as
  * replaced, and its rows move to a new ID. */
 struct rc replace_stored_sales(struct baseline *);

@@ -5,7 +5,6 @@
 #include "services/lib/admin/events/customer_key.h"
 #include "services/lib/admin/publish/zoneinfo.h"
 
-#define BATCH_RECORDS 2048
 #define BATCH_ROWS 8192
 
 void input_init(struct import_input *input, struct import_context *context,
@@ -111,30 +110,27 @@ void input_exclude_record(struct import_input *input, const struct import_record
 			input_exclude(input, link, kind, step);
 }
 
-struct rc batches_visit(struct import_input *input, enum record_kind kind,
-                        const struct batch_visitor *visitor)
+bool record_batch_next(struct record_batch *batch, record_filter *selects, void *self)
 {
-	const struct record_set *set = &input->records[kind];
-	size_t done = 0;
+	const struct record_set *set = &batch->input->records[batch->kind];
+	struct import_context *context = batch->input->context;
 
-	for (struct import_record *record = set->first; record;) {
-		struct import_record *batch[BATCH_RECORDS];
-		unsigned count = 0, rows = 0;
-
-		arena_clear(input->context->batch);
-		for (; record && count < BATCH_RECORDS && rows < BATCH_ROWS;
-		     record = record->next) {
-			done++;
-			if (record->invalid ||
-			    (visitor->selects && !visitor->selects(visitor->self, record)))
-				continue;
-			batch[count++] = record;
-			rows += record->row_count;
-		}
-		if (!count)
-			break;
-		TRY(visitor->visit(visitor->self, batch, count));
-		import_progress(input->context, visitor->activity, done, set->by_id.count);
+	if (batch->count) {
+		import_progress(context, batch->activity, batch->done, set->by_id.count);
+	} else {
+		batch->next = set->first;
+		batch->done = 0;
 	}
-	return OK;
+	batch->count = 0;
+	if (batch->next)
+		arena_clear(context->batch);
+	for (unsigned rows = 0; batch->next && batch->count < BATCH_RECORDS && rows < BATCH_ROWS;
+	     batch->next = batch->next->next) {
+		batch->done++;
+		if (batch->next->invalid || (selects && !selects(self, batch->next)))
+			continue;
+		batch->records[batch->count++] = batch->next;
+		rows += batch->next->row_count;
+	}
+	return batch->count > 0;
 }

@@ -16,6 +16,7 @@
 #include "services/lib/import/model/side_table.h"
 #include "services/lib/table/row_source.h"
 
+#define BATCH_RECORDS 2048
 #define GROUP_COLUMN SHEET_MAX_COLUMNS /* The position of the mapping's group_column. */
 
 struct column_list {
@@ -140,15 +141,20 @@ void input_exclude(struct import_input *, const struct row_link *, enum bridge_k
                    enum bridge_step);
 /* Does the same for all rows of a record, in both bridges. */
 void input_exclude_record(struct import_input *, const struct import_record *, enum bridge_step);
-/* Visits the valid records of one kind in batches of bounded size, and reports the progress. The
- * batch arena is cleared before each batch, and the first error ends the visit. */
-struct batch_visitor {
+
+/* Selects the valid records of one kind in batches of bounded size, and reports the progress. */
+struct record_batch {
+	struct import_input *input;
+	enum record_kind kind;
 	const char *activity;
-	bool (*selects)(void *self, const struct import_record *); /* NULL selects all. */
-	struct rc (*visit)(void *self, struct import_record *const *, unsigned count);
-	void *self;
+	/* The remaining members start zeroed. */
+	struct import_record *records[BATCH_RECORDS], *next;
+	unsigned count, done;
 };
 
-struct rc batches_visit(struct import_input *, enum record_kind, const struct batch_visitor *);
+typedef bool record_filter(void *self, const struct import_record *);
+/* Clears the batch arena and selects the next records. A NULL filter selects all records. At the
+ * end, this returns false, and the batch can be used for another kind. */
+bool record_batch_next(struct record_batch *, record_filter *, void *self);
 
 #endif

@@ -8,12 +8,6 @@
 #include "services/lib/import/history/source_memory.h"
 #include "services/lib/import/read/index.h"
 
-struct sender {
-	struct baseline *baseline;
-	struct str run_header, memory_header;
-	unsigned *sent;
-};
-
 /* ---- sending ---- */
 
 /* A broker can answer a fenced producer with any error, so every failed transaction counts as an
@@ -94,26 +88,25 @@ struct rc import_store_review(const struct import_input *input, struct str memor
 	return commit(session);
 }
 
-static struct rc send_batch(void *self, struct diff *diffs, unsigned count)
+static struct rc send_batch(const struct pass *pass, struct str run_header,
+                            struct str memory_header, unsigned *total_sent)
 {
-	const struct sender *sender = self;
-	struct baseline *baseline = sender->baseline;
+	struct baseline *baseline = pass->comparison->baseline;
 	struct session *session = baseline->context->session;
 	struct header headers[4] = { { STR("content-type"), STR("application/cloudevents+json") },
-		                     { STR(IMPORT_HEADER), sender->run_header } };
-	const struct fleet *fleet = &baseline->destinations[diffs->kind].fleet;
+		                     { STR(IMPORT_HEADER), run_header } };
+	const struct fleet *fleet = &baseline->destinations[pass->batch.kind].fleet;
 	struct outgoing message = { .topic = str_from_c(fleet->topic), .headers = headers };
 	struct str days = arena_printf(baseline->context->batch, "%d %d", baseline->row_days.first,
 	                               baseline->row_days.last);
 	unsigned sent = 0, common_headers = 2;
 
-	if (diffs->kind == RECORD_ORDER && baseline->row_days.exists)
+	if (pass->batch.kind == RECORD_ORDER && baseline->row_days.exists)
 		headers[common_headers++] = (struct header){ STR(IMPORT_DAYS_HEADER), days };
-	headers[common_headers] =
-		(struct header){ STR(IMPORT_MEMORY_HEADER), sender->memory_header };
-	message.header_count = common_headers + (sender->memory_header.len > 0);
+	headers[common_headers] = (struct header){ STR(IMPORT_MEMORY_HEADER), memory_header };
+	message.header_count = common_headers + (memory_header.len > 0);
 	TRY(session_begin(session, IMPORT_TRANSACTION, false, IMPORT_TRANSACTION_MS));
-	for (const struct diff *diff = diffs; diff < diffs + count; diff++) {
+	FOR_EACH (const struct diff, diff, *pass) {
 		if (diff->record->invalid)
 			continue;
 		for (const struct diff_event *event = diff->events; event; event = event->next) {
@@ -127,71 +120,52 @@ static struct rc send_batch(void *self, struct diff *diffs, unsigned count)
 		sent += diff->event_count;
 	}
 	TRY(commit(session));
-	*sender->sent += sent;
+	*total_sent += sent;
 	return OK;
 }
 
 struct rc import_send(struct comparison *comparison, struct str run_header,
                       struct str memory_header, unsigned *sent)
 {
-	struct sender sender = { comparison->baseline, run_header, memory_header, sent };
+	struct pass pass = pass_of(comparison, ALL_KINDS, PASS_CHANGED, "sending");
 
-	return pass_run_all(comparison, &(struct pass){ .activity = "sending",
-	                                                .skip_unchanged = true,
-	                                                .on_batch = send_batch,
-	                                                .self = &sender });
-}
-
-static struct rc deliver_batch(void *self, struct diff *diffs, unsigned count)
-{
-	const struct import_request *request = ((const struct import_context *)self)->request;
-	const struct worker *worker = import_worker(diffs->kind);
-
-	for (const struct diff *diff = diffs; diff < diffs + count; diff++)
-		for (const struct diff_event *e = diff->events; e && !diff->record->invalid;
-		     e = e->next)
-			request->on_event(request->self, worker, e->key, e->value);
-	return OK;
+	while (pass_next(&pass))
+		TRY(send_batch(&pass, run_header, memory_header, sent));
+	return pass.status;
 }
 
 struct rc import_deliver(struct comparison *comparison)
 {
-	return pass_run_all(comparison, &(struct pass){ .activity = "reading",
-	                                                .on_batch = deliver_batch,
-	                                                .self = comparison->context });
+	const struct import_request *request = comparison->context->request;
+	struct pass pass = pass_of(comparison, ALL_KINDS, PASS_IN_FILES, "reading");
+
+	while (pass_next(&pass))
+		FOR_EACH (const struct diff, diff, pass)
+			for (const struct diff_event *e = diff->events; e && !diff->record->invalid;
+			     e = e->next)
+				request->on_event(request->self, import_worker(diff->kind), e->key,
+				                  e->value);
+	return pass.status;
 }
 
 /* ---- reconciling ---- */
 
-struct read_back {
-	struct id_map months;
-	struct import_bridges *bridges;
-};
-
-static struct rc reconcile_batch(void *self, struct diff *diffs, unsigned count)
-{
-	struct read_back *totals = self;
-
-	for (const struct diff *diff = diffs; diff < diffs + count; diff++) {
-		TRY(monthly_totals_add(&totals->months, diff));
-		bridges_add_stored(totals->bridges, diff);
-		if (diff->events)
-			diff_error(diff, diff->events->row, FLD_COUNT,
-			           "the stored %.*s still differs from the files",
-			           STR_ARG(diff->record->id));
-	}
-	return OK;
-}
-
 struct rc import_reconcile(struct comparison *comparison, struct import_result *result)
 {
-	struct read_back totals = { ID_MAP(struct import_month, comparison->context->memory),
-		                    &result->bridges };
+	struct id_map months = ID_MAP(struct import_month, comparison->context->memory);
+	struct pass pass = pass_of(comparison, ALL_KINDS, PASS_IN_FILES, "reconciling");
 
-	bridges_clear_stored(totals.bridges);
-	TRY(pass_run_all(comparison, &(struct pass){ .activity = "reconciling",
-	                                             .on_batch = reconcile_batch,
-	                                             .self = &totals }));
-	monthly_totals_finish(&totals.months, result);
+	bridges_clear_stored(&result->bridges);
+	while (pass_next(&pass))
+		FOR_EACH (const struct diff, diff, pass) {
+			TRY(monthly_totals_add(&months, diff));
+			bridges_add_stored(&result->bridges, diff);
+			if (diff->events)
+				diff_error(diff, diff->events->row, FLD_COUNT,
+				           "the stored %.*s still differs from the files",
+				           STR_ARG(diff->record->id));
+		}
+	TRY(pass.status);
+	monthly_totals_finish(&months, result);
 	return OK;
 }
