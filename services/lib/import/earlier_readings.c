@@ -69,9 +69,8 @@ static const char *const other_fields[] = {
 
 static void add_picks(struct readings *readings, const struct draft *d, const char *const *fields)
 {
-	for (unsigned i = 0; i < d->profile.column_count; i++)
-		for (struct str rest = str_from_c(fields[d->profile.columns[i].type]);
-		     rest.len && !d->used[i];) {
+	FOR_EACH_COLUMN (i, column, &d->profile)
+		for (struct str rest = str_from_c(fields[column->type]); rest.len && !d->used[i];) {
 			struct str field = list_next(&rest, '|');
 			struct str id = arena_printf(d->arena, "column.%.*s", STR_ARG(field));
 
@@ -93,9 +92,9 @@ static void add_other_ids(struct readings *readings, const struct draft *d)
 {
 	if (answer_find(d->answers, STR("column.order_id")).ptr)
 		return;
-	for (unsigned i = 0; i < d->profile.column_count; i++)
+	FOR_EACH_COLUMN (i, column, &d->profile)
 		if ((draft_is_unused(d, i, COLUMN_TEXT) || draft_is_unused(d, i, COLUMN_NUMBER)) &&
-		    d->profile.columns[i].filled == d->profile.sample_count)
+		    column->filled == d->profile.sample_count)
 			add_reading(readings, d, STR("column.order_id"),
 			            str_from_c(draft_key(d, i)));
 }

@@ -34,14 +34,11 @@ static struct rc find_needed_fields(struct import_context *context, struct id_ma
 	struct reference_store *store = reference_store_new();
 	struct rc rc = reference_read(context->session, store);
 	struct reference reference = { store, reference_store_newest_end(store), 1 };
-	struct used_field *fields;
 
 	*out = used_fields_of(&reference, INT64_MIN, INT64_MAX, context->memory);
-	fields = out->items;
-	for (unsigned i = 0; i < out->count; i++)
-		fields[i] =
-			(struct used_field){ .field = arena_str(context->memory, fields[i].field),
-			                     .user = fields[i].user };
+	FOR_EACH_IN_MAP (struct used_field, used, *out)
+		*used = (struct used_field){ .field = arena_str(context->memory, used->field),
+			                     .user = used->user };
 	reference_store_free(store);
 	/* If the topics do not exist, a later stage explains what to do. */
 	return rc.code == RC_NOT_FOUND ? OK : rc;
@@ -49,14 +46,11 @@ static struct rc find_needed_fields(struct import_context *context, struct id_ma
 
 static bool has_new_answers(struct str answers)
 {
-	while (answers.len) {
-		struct str answer = list_next(&answers, ',');
-
+	FOR_EACH_LISTED (answer, answers, ',')
 		if (answer.len &&
 		    !list_matches(STR("review=yes|mapping=remembered|stored=keep|stored=update"),
 		                  answer, false))
 			return true;
-	}
 	return false;
 }
 
@@ -77,13 +71,10 @@ static struct rc complete_draft(const struct mapping_choice *choice, const struc
 /* A remembered trait may lack the optional prefix. */
 static bool provides_for(const struct source_memory *memory, struct str traits, struct str prefix)
 {
-	while (traits.len) {
-		struct str trait = list_next(&traits, '|');
-
+	FOR_EACH_LISTED (trait, traits, '|')
 		if (!list_matches(memory->traits, trait, false) &&
 		    !list_matches(memory->traits, str_without_prefix(trait, prefix), false))
 			return false;
-	}
 	return memory->traits.len > 0;
 }
 
@@ -219,11 +210,8 @@ static struct rc propose_mapping(struct import_context *context, struct mapping_
                                  struct import_proposal *proposal, struct mapping *mapping)
 {
 	TRY(propose(context, choice, proposal));
-	for (struct str rest = proposal->warnings; rest.len;) {
-		struct str line = list_next(&rest, '\n');
-
+	FOR_EACH_LISTED (line, proposal->warnings, '\n')
 		IMPORT_WARN(context, "%.*s", STR_ARG(line));
-	}
 	TRY(mapping_parse("the proposed mapping", proposal->mapping, context->memory, mapping));
 	if (choice->memory.is_custom)
 		return OK;

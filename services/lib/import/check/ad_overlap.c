@@ -248,20 +248,18 @@ static void group_add(struct cost_group *group, const struct ad_cost *cost)
 
 static void group_costs(struct overlap *o)
 {
-	const struct ad_cost *stored = o->stored.items, *in_files = o->in_files.items;
+	FOR_EACH_IN_MAP (const struct ad_cost, cost, o->stored) {
+		struct campaign_day *day = id_map_find(&o->days, cost->day_key);
 
-	for (unsigned i = 0; i < o->stored.count; i++) {
-		struct campaign_day *day = id_map_find(&o->days, stored[i].day_key);
-
-		if (stored[i].revision % 2 && !index_find(o->input, RECORD_COST, stored[i].id))
-			group_add(&day->omitted, &stored[i]);
+		if (cost->revision % 2 && !index_find(o->input, RECORD_COST, cost->id))
+			group_add(&day->omitted, cost);
 	}
-	for (unsigned i = 0; i < o->in_files.count; i++) {
-		struct campaign_day *day = id_map_find(&o->days, in_files[i].day_key);
-		const struct ad_cost *booked = id_map_find(&o->stored, in_files[i].id);
+	FOR_EACH_IN_MAP (const struct ad_cost, cost, o->in_files) {
+		struct campaign_day *day = id_map_find(&o->days, cost->day_key);
+		const struct ad_cost *booked = id_map_find(&o->stored, cost->id);
 
 		if (!booked || booked->revision % 2 == 0)
-			group_add(&day->added, &in_files[i]);
+			group_add(&day->added, cost);
 	}
 }
 
@@ -324,10 +322,10 @@ static struct rc report(struct import_context *context, const struct campaign_da
 
 static struct rc compare_days(const struct overlap *o, bool is_complete)
 {
-	const struct campaign_day *days = o->days.items, *example = NULL;
+	const struct campaign_day *example = NULL;
 	unsigned overlapping = 0, equal = 0;
 
-	for (const struct campaign_day *day = days; day < days + o->days.count; day++) {
+	FOR_EACH_IN_MAP (const struct campaign_day, day, o->days) {
 		if (!day->added.totals.amount_minor || !day->omitted.count)
 			continue;
 		if (is_complete || day->is_area || has_whole_and_parts(day))
@@ -393,12 +391,11 @@ static const struct campaign_day *find_original(const struct id_map *omissions,
 static struct rc compare_campaigns(const struct overlap *o, bool is_complete)
 {
 	struct id_map omissions = ID_MAP(struct omission, o->days.arena);
-	const struct campaign_day *days = o->days.items;
 
-	for (const struct campaign_day *day = days; day < days + o->days.count; day++)
+	FOR_EACH_IN_MAP (const struct campaign_day, day, o->days)
 		if (!day->is_area && day->omitted.totals.amount_minor)
 			add_omission(&omissions, day);
-	for (const struct campaign_day *day = days; day < days + o->days.count; day++) {
+	FOR_EACH_IN_MAP (const struct campaign_day, day, o->days) {
 		const struct campaign_day *original;
 
 		if (day->is_area || !day->added.totals.amount_minor)
@@ -416,9 +413,7 @@ static struct rc compare_campaigns(const struct overlap *o, bool is_complete)
 /* A mapping that predates a breakdown gives a part of a day the ID of the whole day. */
 static struct rc check_replacements(const struct overlap *o, bool is_complete)
 {
-	const struct ad_cost *costs = o->in_files.items;
-
-	for (const struct ad_cost *cost = costs; cost < costs + o->in_files.count; cost++) {
+	FOR_EACH_IN_MAP (const struct ad_cost, cost, o->in_files) {
 		const struct ad_cost *booked = id_map_find(&o->stored, cost->id);
 		struct str message;
 

@@ -19,8 +19,8 @@ static void add(int64_t *sum_minor, int64_t amount_minor)
 void bridges_clear_stored(struct import_bridges *all)
 {
 	for (enum bridge_kind kind = 0; kind < BRIDGE_KINDS; kind++)
-		for (unsigned i = 0; i < all->by_currency[kind].count; i++)
-			((struct bridge *)all->by_currency[kind].items)[i].stored_minor = 0;
+		FOR_EACH_IN_MAP (struct bridge, bridge, all->by_currency[kind])
+			bridge->stored_minor = 0;
 }
 
 void bridges_add_stored(struct import_bridges *all, const struct diff *diff)

@@ -129,15 +129,13 @@ static void check_changed_order(void *self, int32_t partition, const struct cell
 
 void dry_run_warn_overpayment_notes(const struct dry_run *run)
 {
-	const struct overpayment_note *notes = run->overpayment_notes.items;
-
-	for (unsigned i = 0; i < run->overpayment_notes.count; i++)
-		if (notes[i].note_id.ptr && notes[i].order_id.ptr)
+	FOR_EACH_IN_MAP (const struct overpayment_note, note, run->overpayment_notes)
+		if (note->note_id.ptr && note->order_id.ptr)
 			IMPORT_WARN(run->context,
 			            "credit note %.*s lowers sales, but equals the overpayment of "
 			            "order %.*s: if it records that overpayment, map "
 			            "credited_order_id or exclude the row",
-			            STR_ARG(notes[i].note_id), STR_ARG(notes[i].order_id));
+			            STR_ARG(note->note_id), STR_ARG(note->order_id));
 }
 
 static void add_worker(struct preview_options *setup, const struct worker *worker,
@@ -298,7 +296,6 @@ static struct rc run_valid_events(struct dry_run *run, const struct worker *work
 struct rc dry_run_batch(struct dry_run *run, const struct diff *diffs, unsigned count)
 {
 	const struct worker *worker = import_worker(diffs->kind);
-	const struct incomplete_order *orders;
 
 	run->has_kpis |= diffs->kind == RECORD_KPI;
 	run->documents = ID_MAP(struct order_document, run->context->batch);
@@ -311,9 +308,8 @@ struct rc dry_run_batch(struct dry_run *run, const struct diff *diffs, unsigned 
 		order->text = diffs[i].stored;
 	}
 	TRY(run_valid_events(run, worker, diffs, count));
-	orders = run->incomplete.items;
-	for (unsigned i = 0; i < run->incomplete.count; i++)
-		run->incomplete_orders += orders[i].lacks_cost || orders[i].lacks_fact;
+	FOR_EACH_IN_MAP (const struct incomplete_order, order, run->incomplete)
+		run->incomplete_orders += order->lacks_cost || order->lacks_fact;
 	if (diffs->kind == RECORD_ORDER) {
 		absent_facts_add_orders(&run->facts, run->preview);
 		preview_each_entity(run->preview, worker, check_changed_order, run);

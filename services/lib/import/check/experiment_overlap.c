@@ -82,7 +82,6 @@ struct rc experiment_overlap_check(struct import_input *input)
 		                         .experiments =
 		                                 ID_MAP(struct experiment, input->context->memory),
 		                         .query = import_query(input->context) };
-	const struct experiment *experiments;
 
 	FOR_EACH_RECORD (r, input, RECORD_PARTICIPANT)
 		id_map_get(&scan.experiments, str_of(r->id.ptr, str_find(r->id, ':')));
@@ -91,9 +90,8 @@ struct rc experiment_overlap_check(struct import_input *input)
 	TRY(redis_admin_scan_names(input->context->session->redis, key_prefix(KEY_SUBJECT), on_key,
 	                           &scan));
 	TRY(flush_scan(&scan));
-	experiments = scan.experiments.items;
-	for (unsigned i = 0; i < scan.experiments.count; i++)
-		if (experiments[i].omits_customers)
-			TRY(report(input->context, &experiments[i]));
+	FOR_EACH_IN_MAP (const struct experiment, experiment, scan.experiments)
+		if (experiment->omits_customers)
+			TRY(report(input->context, experiment));
 	return OK;
 }

@@ -198,30 +198,27 @@ static struct str describe(struct import_input *input, const struct sales_docume
 struct rc reversals_check(struct reversals *r)
 {
 	struct import_input *input = r->comparison->input;
-	struct import_record *excluded = input->cancelled_rows.items;
-	const struct sales_document *credits;
 	bool stops = false;
 
 	if (input->context->request->void_orders ||
 	    list_matches(input->mapping->numbers[NUMBERS_UNRELATED], STR("*"), false))
 		return OK;
-	for (unsigned i = 0; i < input->cancelled_rows.count; i++) {
+	FOR_EACH_IN_MAP (struct import_record, excluded, input->cancelled_rows) {
 		arena_clear(input->context->batch);
-		add_excluded(r, &excluded[i]);
+		add_excluded(r, excluded);
 	}
 	if ((r->sales.count || r->credits.count) && !input->context->session->in_memory)
 		TRY(add_stored(r));
-	credits = r->credits.items;
-	for (unsigned i = 0; i < r->credits.count; i++) {
-		const struct sales_document *sale = find_equal_sale(r, &credits[i]);
+	FOR_EACH_IN_MAP (const struct sales_document, credit, r->credits) {
+		const struct sales_document *sale = find_equal_sale(r, credit);
 
 		if (!sale)
 			continue;
 		stops = input->mapping->policies[POLICY_DOUBTS] == DOUBTS_STOP;
-		import_assume_for(input->context, ASSUMED_AMOUNT, credits[i].id);
+		import_assume_for(input->context, ASSUMED_AMOUNT, credit->id);
 		arena_clear(input->context->batch);
 		(stops ? findings_error : findings_warning)(input->context->findings, STR(""), "%s",
-		                                            describe(input, &credits[i], sale).ptr);
+		                                            describe(input, credit, sale).ptr);
 	}
 	if (stops)
 		return rc_fail(RC_DATA, "nothing was imported: state in the mapping whether these "

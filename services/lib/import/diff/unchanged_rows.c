@@ -186,12 +186,11 @@ static void use_earlier_rows(struct import_record *record, const struct import_r
 static struct rc try_reading(const struct unchanged_rows *rows, struct reading reading,
                              bool *is_useful)
 {
-	const struct pending_order *orders = rows->pending.items;
 	SCOPED_ARENA(scratch, SCRATCH_ARENA_BYTES);
 
 	TRY(find_matches(rows->baseline, &reading, &scratch));
-	for (unsigned i = 0; i < rows->pending.count; i++)
-		*is_useful |= !orders[i].is_settled && id_map_find(&reading.matches, orders[i].id);
+	FOR_EACH_IN_MAP (const struct pending_order, order, rows->pending)
+		*is_useful |= !order->is_settled && id_map_find(&reading.matches, order->id);
 	return OK;
 }
 

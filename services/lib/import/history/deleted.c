@@ -239,7 +239,7 @@ static void add_transfer(struct deletions *d, const struct message *message,
 		                   .at_ms = logged->at_ms,
 		                   .day = zone_day(input->context->zone, logged->at_ms) };
 	const struct import_record *record = index_find(input, RECORD_ORDER, order_id);
-	struct absent_transfer *transfer;
+	struct absent_transfer transfer;
 
 	if (!logged->amount_minor || !str_eq(event->source, input->event_source) ||
 	    is_inferred(logged) || !(listing->is_mapped || is_excluded_credit(d, logged)))
@@ -258,15 +258,14 @@ static void add_transfer(struct deletions *d, const struct message *message,
 	if (absence.is_counted && !record && is_much_larger(d, absence.origin))
 		return;
 	order = id_map_intern(&d->orders, order_id);
-	transfer = arena_alloc(d->orders.arena, sizeof(*transfer));
-	*transfer = (struct absent_transfer){
+	transfer = (struct absent_transfer){
 		.next = order->transfers,
 		.logged = { .kind = logged->kind,
 		            .id = arena_str(d->orders.arena, logged->id),
 		            .payment_id = arena_str(d->orders.arena, logged->payment_id) },
 		.absence = absence,
 	};
-	order->transfers = transfer;
+	order->transfers = ARENA_COPY(d->orders.arena, transfer);
 }
 
 static bool may_share_seller(const struct deletions *d, struct order_created_split_list splits)
@@ -480,13 +479,11 @@ static void resolve_order(const struct deletions *d, const struct tracked_order 
 
 void deletions_resolve(const struct deletions *d)
 {
-	const struct tracked_order *orders = d->orders.items;
-
-	for (unsigned i = 0; i < d->orders.count; i++)
-		if (orders[i].absence.origin && !orders[i].is_voided && !orders[i].is_cancelled)
-			orders[i].absence.origin->lacking += !orders[i].absence.is_counted;
-	for (unsigned i = 0; i < d->orders.count; i++) {
+	FOR_EACH_IN_MAP (const struct tracked_order, order, d->orders)
+		if (order->absence.origin && !order->is_voided && !order->is_cancelled)
+			order->absence.origin->lacking += !order->absence.is_counted;
+	FOR_EACH_IN_MAP (const struct tracked_order, order, d->orders) {
 		arena_clear(d->baseline->context->batch);
-		resolve_order(d, &orders[i]);
+		resolve_order(d, order);
 	}
 }

@@ -49,8 +49,7 @@ static const struct part *find_part(const struct part *list, struct str order_id
 static void add_part(struct part **list, struct part part, struct arena *arena)
 {
 	part.next = *list;
-	*list = arena_alloc(arena, sizeof(part));
-	**list = part;
+	*list = ARENA_COPY(arena, part);
 }
 
 static int64_t micros_of(const struct row *row, enum import_field field)
@@ -174,10 +173,9 @@ void moves_remove(struct baseline *baseline, struct import_record *order, enum t
                   struct str name)
 {
 	struct order_baseline *past = baseline_order(baseline, order);
-	struct moved_transfer *moved = arena_alloc(baseline->context->memory, sizeof(*moved));
+	struct moved_transfer moved = { past->moved_away, kind, name };
 
-	*moved = (struct moved_transfer){ past->moved_away, kind, name };
-	past->moved_away = moved;
+	past->moved_away = ARENA_COPY(baseline->context->memory, moved);
 }
 
 static void resolve(struct baseline *baseline, enum transfer_kind kind,
@@ -205,10 +203,7 @@ static void resolve(struct baseline *baseline, enum transfer_kind kind,
 
 void moves_resolve(struct moves *moves)
 {
-	for (enum transfer_kind kind = 0; kind < TRANSFER_KINDS; kind++) {
-		const struct transfer_parts *transfers = moves->transfers[kind].items;
-
-		for (unsigned i = 0; i < moves->transfers[kind].count; i++)
-			resolve(moves->baseline, kind, &transfers[i]);
-	}
+	for (enum transfer_kind kind = 0; kind < TRANSFER_KINDS; kind++)
+		FOR_EACH_IN_MAP (const struct transfer_parts, transfer, moves->transfers[kind])
+			resolve(moves->baseline, kind, transfer);
 }

@@ -62,30 +62,25 @@ static bool extends(struct day_range later, struct day_range earlier)
  * export that started before the files, and the growth can precede or follow it. */
 static bool is_cumulative(const struct reexports *all, const struct past_export *previous)
 {
-	const struct export_entry *entries = all->exports.items;
 	struct day_range files = all->baseline->row_days, days = previous->days;
 
-	for (unsigned i = 0; i < all->exports.count; i++) {
-		const struct past_export *past = entries[i].past;
-
-		if (extends(days, past->days) ||
-		    (past->has_days_header && extends(files, past->days)))
+	FOR_EACH_IN_MAP (const struct export_entry, entry, all->exports)
+		if (extends(days, entry->past->days) ||
+		    (entry->past->has_days_header && extends(files, entry->past->days)))
 			return true;
-	}
 	return previous->has_days_header &&
 	       files.last - files.first > days.last - days.first + WINDOW_VARIATION_DAYS;
 }
 
 void reexports_evaluate(struct reexports *all)
 {
-	const struct export_entry *entries = all->exports.items;
 	const struct past_export *previous = NULL;
 
 	all->first_day = all->baseline->row_days.first;
-	for (unsigned i = 0; i < all->exports.count; i++)
-		all->repeated += entries[i].past->repeated;
-	for (unsigned i = 0; i < all->exports.count; i++) {
-		const struct past_export *past = entries[i].past;
+	FOR_EACH_IN_MAP (const struct export_entry, entry, all->exports)
+		all->repeated += entry->past->repeated;
+	FOR_EACH_IN_MAP (const struct export_entry, entry, all->exports) {
+		const struct past_export *past = entry->past;
 
 		if (has_same_period(all, past)) {
 			all->first_day = MIN(all->first_day, past->days.first);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/import/history/source_memory.h"
 
-#include "common/base/id_map.h"
 #include "common/base/timestamp.h"
 #include "common/base/uuid.h"
 #include "common/host/connection.h"
@@ -9,6 +8,7 @@
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/outputs.h"
 #include "services/lib/import/history/order_log.h"
+#include "services/lib/import/model/collections.h"
 #include "services/lib/import/model/record_kind.h"
 
 #define SCRATCH_ARENA_BYTES 65536
@@ -175,9 +175,7 @@ static struct rc search_since(struct session *session, unsigned kinds, int64_t s
 		TRY(order_log_read(session, &reference, since_ms, on_review, search));
 	out->has_imports = search->review.note.len > 0;
 	out->is_inherited = false;
-	for (unsigned i = 0; i < search->runs.count; i++) {
-		const struct past_run *run = (const struct past_run *)search->runs.items + i;
-
+	FOR_EACH_IN_MAP (const struct past_run, run, search->runs) {
 		out->has_imports |= run->is_own;
 		out->is_inherited |= run->is_own && !run->has_header;
 		if (run->note.len && !run->undone && run->started_ms >= latest->started_ms)

@@ -93,8 +93,7 @@ void column_picks_apply(struct draft *d)
 {
 	char buffer[SHEET_NAME_BYTES];
 
-	for (struct str rest = d->answers; rest.len;) {
-		struct str answer = list_next(&rest, ','), id = list_next(&answer, '=');
+	FOR_EACH_ANSWER (id, answer, d->answers) {
 		const char *field = draft_plain(d, str_from(id, strlen(PICK_PREFIX)));
 		unsigned column = NO_COLUMN;
 
@@ -203,12 +202,10 @@ static void offer(struct draft *d, const char *name, bool is_always_listed)
 
 void column_picks_offer(struct draft *d)
 {
-	const struct used_field *needed = d->basis.needed.items;
-
 	for (size_t i = 0; i < ARRAY_LENGTH(fields); i++)
 		offer(d, fields[i].name, i < RELEASED_FIELDS && !d->basis.request->shows_review);
-	for (unsigned i = 0; i < d->basis.needed.count; i++)
-		offer(d, draft_plain(d, needed[i].field), false);
+	FOR_EACH_IN_MAP (const struct used_field, needed, d->basis.needed)
+		offer(d, draft_plain(d, needed->field), false);
 	for (unsigned i = 0; i < d->profile.pick_count; i++)
 		offer(d, d->profile.picks[i].field, true);
 }

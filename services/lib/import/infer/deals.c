@@ -37,24 +37,21 @@ static unsigned count_values(const struct column *column, struct str list)
 
 static unsigned find_flag(const struct draft *d, const char *list)
 {
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		const struct column *column = &d->profile.columns[i];
-
+	FOR_EACH_COLUMN (i, column, &d->profile)
 		if (word_rank(list, column->heading) && column->value_count &&
 		    count_values(column, word_list("yes")) +
 		                    count_values(column, word_list("no")) ==
 		            column->value_count)
 			return i;
-	}
 	return NO_COLUMN;
 }
 
 /* Finds a column other than the stage that contains one of the outcomes. */
 static unsigned find_status(const struct draft *d, struct str outcomes)
 {
-	for (unsigned i = 0; i < d->profile.column_count; i++)
-		if (word_occurs("about_outcome", d->profile.columns[i].heading) &&
-		    count_values(&d->profile.columns[i], outcomes) && i != draft_find(d, "stage"))
+	FOR_EACH_COLUMN (i, column, &d->profile)
+		if (word_occurs("about_outcome", column->heading) &&
+		    count_values(column, outcomes) && i != draft_find(d, "stage"))
 			return i;
 	return NO_COLUMN;
 }
@@ -62,8 +59,7 @@ static unsigned find_status(const struct draft *d, struct str outcomes)
 /* Under an unknown heading, "Won" alone could be a name or a currency. */
 static unsigned find_outcome_by_values(const struct draft *d)
 {
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		const struct column *column = &d->profile.columns[i];
+	FOR_EACH_COLUMN (i, column, &d->profile) {
 		unsigned wins = count_values(column, STR(DEFAULT_WON_STAGES));
 
 		if (wins && column->heading.len &&
@@ -399,9 +395,9 @@ static const char *final_template(struct draft *d, const struct final_value *val
 		return NULL;
 	draft_question(d, value->question_id, NO_COLUMN, value->question);
 	draft_choice(d, draft_key(d, usual), draft_heading(d, usual), NULL, "");
-	for (unsigned i = 0; i < d->profile.column_count; i++)
+	FOR_EACH_COLUMN (i, column, &d->profile)
 		if (i != usual && draft_is_unused(d, i, value->type) &&
-		    word_occurs(value->keys, d->profile.columns[i].heading))
+		    word_occurs(value->keys, column->heading))
 			draft_column_choice(d, value->field, i);
 	if (d->question.choice_count > 1 && draft_has(d, value->list) &&
 	    !profile_pick(&d->profile, value->list))

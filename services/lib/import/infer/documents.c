@@ -27,8 +27,8 @@ static void put_kpis(struct draft *d)
 	d->needs_answers = true;
 	draft_question(d, "scope", NO_COLUMN, "Which column has the scope of the values?");
 	draft_choice(d, "company", "None, they belong to the company", NULL, "");
-	for (unsigned i = 0; i < d->profile.column_count; i++)
-		if (!d->used[i] && d->profile.columns[i].heading.len)
+	FOR_EACH_COLUMN (i, column, &d->profile)
+		if (!d->used[i] && column->heading.len)
 			draft_column_choice(d, "scope", i);
 	if (!draft_has(d, "scope") && d->question.choice_count > 1)
 		draft_put(d, "scope", draft_use(d, draft_column_of(d, draft_ask(d))));
@@ -95,23 +95,22 @@ static void put_visits(struct draft *d)
 /* The choices are the activities that plans pay, but an answer can name any other. */
 static struct str choose_activity(struct draft *d)
 {
-	const struct used_field *needed = d->basis.needed.items;
 	const char *name = draft_plain(d, draft_answer(d, "activity"));
 
 	draft_question(d, "activity", NO_COLUMN, "Which activity does each row record?");
 	d->question.topic = TOPIC_DOCUMENT;
 	if (*name)
 		DRAFT_CHOICE(d, name, name, d->section, "activity = %s", name);
-	for (unsigned i = 0; i < d->basis.needed.count; i++) {
-		name = draft_plain(d, str_from(needed[i].field, strlen(ACTIVITY_PREFIX)));
-		if (str_starts(needed[i].field, STR(ACTIVITY_PREFIX)) && strcmp(name, "visit") != 0)
+	FOR_EACH_IN_MAP (const struct used_field, needed, d->basis.needed) {
+		name = draft_plain(d, str_from(needed->field, strlen(ACTIVITY_PREFIX)));
+		if (str_starts(needed->field, STR(ACTIVITY_PREFIX)) && strcmp(name, "visit") != 0)
 			DRAFT_CHOICE(d, name, name, d->section, "activity = %s", name);
 	}
 	name = d->question.choice_count == 1 ? d->question.choices->key.ptr : NULL;
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
+	FOR_EACH_COLUMN (i, column, &d->profile) {
 		const char *cell = DRAFT_TEXT(d, "{%s}", draft_heading(d, i));
 
-		if (d->profile.columns[i].heading.len && d->profile.columns[i].type != COLUMN_DATE)
+		if (column->heading.len && column->type != COLUMN_DATE)
 			DRAFT_CHOICE(d, cell,
 			             DRAFT_MESSAGE(d, "As in the column %s", draft_heading(d, i)),
 			             d->section, "activity = %s", cell);
@@ -188,9 +187,9 @@ static enum document_kind recognize(const struct draft *d)
 		return DOCUMENT_SALES;
 	if (draft_likely(d, "visit") != NO_COLUMN)
 		return DOCUMENT_VISITS;
-	for (unsigned i = 0; i < d->profile.column_count; i++)
-		if (word_occurs("about_lead", d->profile.columns[i].heading) &&
-		    !d->basis.is_inherited && draft_likely(d, "amount") == NO_COLUMN)
+	FOR_EACH_COLUMN (i, column, &d->profile)
+		if (word_occurs("about_lead", column->heading) && !d->basis.is_inherited &&
+		    draft_likely(d, "amount") == NO_COLUMN)
 			return DOCUMENT_LEADS;
 	return draft_likely(d, "lead_id") != NO_COLUMN ? DOCUMENT_LEADS : DOCUMENT_SALES;
 }

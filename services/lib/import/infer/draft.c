@@ -77,9 +77,8 @@ const char *draft_key(const struct draft *d, unsigned column)
 {
 	struct str key = d->profile.columns[column].key;
 
-	for (unsigned i = 0; i < d->profile.column_count; i++)
-		if (!key.len || !str_is_utf8(key) ||
-		    (i != column && str_eq(d->profile.columns[i].key, key)))
+	FOR_EACH_COLUMN (i, c, &d->profile)
+		if (!key.len || !str_is_utf8(key) || (i != column && str_eq(c->key, key)))
 			return DRAFT_TEXT(d, "column%u", column + 1);
 	return draft_plain(d, key);
 }
@@ -99,8 +98,8 @@ unsigned draft_column_named(const struct draft *d, struct str headings)
 	while (headings.len) {
 		struct str name = sheet_plain_name(list_next(&headings, '|'), wanted);
 
-		for (unsigned i = 0; i < d->profile.column_count; i++)
-			if (str_eq(name, sheet_plain_name(d->profile.columns[i].heading, buffer)))
+		FOR_EACH_COLUMN (i, column, &d->profile)
+			if (str_eq(name, sheet_plain_name(column->heading, buffer)))
 				return i;
 	}
 	return NO_COLUMN;

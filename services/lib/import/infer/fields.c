@@ -17,13 +17,10 @@ static bool contains_currencies(const struct column *column)
 /* A column of currency codes is recognized under any heading. */
 static unsigned find_currency(const struct draft *d)
 {
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		const struct column *column = &d->profile.columns[i];
-
+	FOR_EACH_COLUMN (i, column, &d->profile)
 		if (contains_currencies(column) &&
 		    (column->value_count > 1 || word_occurs("about_currency", column->heading)))
 			return i;
-	}
 	return NO_COLUMN;
 }
 
@@ -37,8 +34,8 @@ static unsigned ask_for_currency(struct draft *d, unsigned found, struct str cod
 	             DRAFT_MESSAGE(d, "As in the column %s", draft_heading(d, found)), NULL, "");
 	draft_choice(d, "converted", code.len ? draft_plain(d, code) : "The company's currency",
 	             d->section, "# Remove the currency line from every section.");
-	for (unsigned i = 0; i < d->profile.column_count; i++)
-		if (i != found && contains_currencies(&d->profile.columns[i]))
+	FOR_EACH_COLUMN (i, column, &d->profile)
+		if (i != found && contains_currencies(column))
 			draft_column_choice(d, "currency", i);
 	answer = draft_ask(d);
 	if (str_eq_c(answer, "converted"))
@@ -173,15 +170,12 @@ const char *draft_choose_seller(struct draft *d, unsigned *column)
 		             DRAFT_MESSAGE(d, "The group headings (%s)",
 		                           draft_samples(d, &d->profile.groups)),
 		             "orders", "payee_id = {Group heading}");
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		struct str heading = d->profile.columns[i].heading;
-
+	FOR_EACH_COLUMN (i, c, &d->profile)
 		if (draft_is_unused(d, i, COLUMN_TEXT)
-		            ? !column_is_status(&d->profile.columns[i])
+		            ? !column_is_status(c)
 		            : draft_is_unused(d, i, COLUMN_NUMBER) &&
-		                      word_occurs("about_staff_number", heading))
+		                      word_occurs("about_staff_number", c->heading))
 			draft_column_choice(d, "payee_id", i);
-	}
 	suggested = d->question.choice_count > 1 ? NULL : "none";
 	draft_column_choices(d, "payee_id", COLUMN_TEXT);
 	answer = draft_review(d, likely == NO_COLUMN ? suggested : draft_key(d, likely),

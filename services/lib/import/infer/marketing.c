@@ -53,8 +53,8 @@ static void put_cost_id(struct draft *d, const char *prefix, unsigned time)
 		id = DRAFT_TEXT(d, "%s%s-", id, draft_use_found(d, "campaign"));
 	for (unsigned rank = 1, remaining = 1; remaining; rank++) {
 		remaining = 0;
-		for (unsigned i = 0; i < d->profile.column_count; i++) {
-			unsigned own = word_rank("breakdown", d->profile.columns[i].heading);
+		FOR_EACH_COLUMN (i, column, &d->profile) {
+			unsigned own = word_rank("breakdown", column->heading);
 
 			remaining += own > rank;
 			if (own == rank)
@@ -173,8 +173,8 @@ static unsigned choose_budget(struct draft *d)
 		return draft_find(d, "budget");
 	DRAFT_QUESTION(d, "budget", NO_COLUMN, "Which column has the %s?", "budget");
 	draft_choice(d, "none", "None, the campaigns have no budget", NULL, "");
-	for (unsigned i = 0; i < d->profile.column_count; i++)
-		if (word_occurs("budget", d->profile.columns[i].heading))
+	FOR_EACH_COLUMN (i, column, &d->profile)
+		if (word_occurs("budget", column->heading))
 			draft_column_choice(d, "budget", i);
 	return d->question.choice_count > 1 ? draft_column_of(d, draft_ask(d)) : NO_COLUMN;
 }

@@ -37,12 +37,9 @@ static bool mentions(struct str heading, const char *list)
 /* Release 0.5.0 deducted a column such as STATETAX, so its sources continue to do so. */
 static bool is_compound_of(const struct column *column, const char *list)
 {
-	for (struct str rest = word_list(list); rest.len;) {
-		struct str word = str_split(&rest, '|');
-
+	FOR_EACH_LISTED (word, word_list(list), '|')
 		if (str_starts(column->key, word) || str_ends(column->key, word))
 			return may_name_charge(column->heading);
-	}
 	return false;
 }
 
@@ -725,8 +722,7 @@ static void apply_use(struct draft *d, struct pricing *c, unsigned column, struc
 
 void pricing_review_unused(struct draft *d, struct pricing *c)
 {
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		const struct column *column = &d->profile.columns[i];
+	FOR_EACH_COLUMN (i, column, &d->profile) {
 		struct str use;
 
 		if (!draft_is_unused(d, i, COLUMN_NUMBER) || !column_is_numeric(column) ||

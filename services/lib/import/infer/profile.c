@@ -320,8 +320,7 @@ struct rc profile_read(const struct import_request *request, struct arena *arena
 	*out = (struct profile){ .arena = arena,
 		                 .dates = request->dates,
 		                 .decimal_separator = request->decimal_separator };
-	out->repetitions = arena_alloc(arena, sizeof(*out->repetitions));
-	*out->repetitions = ID_MAP(struct known_repetition, arena);
+	out->repetitions = ARENA_COPY(arena, ID_MAP(struct known_repetition, arena));
 	TRY(choose_source(out, request, is_known_heading));
 	/* Under unknown headings, a row with a value such as "Invoice" looks like the header. */
 	if (has_date(&out->source->header))

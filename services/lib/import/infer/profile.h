@@ -6,7 +6,7 @@
 #ifndef TALLY_IMPORT_PROFILE_H
 #define TALLY_IMPORT_PROFILE_H
 
-#include "common/base/id_map.h"
+#include "services/lib/import/model/collections.h"
 #include "services/lib/import/model/proposal.h"
 #include "services/lib/import/model/request.h"
 #include "services/lib/table/row_source.h"
@@ -54,6 +54,13 @@ struct profile {
 	enum date_order dates;
 	char decimal_separator;
 };
+
+/* Works like FOR_EACH, and also declares the column's index. */
+#define FOR_EACH_COLUMN(index, name, profile)                                                      \
+	for (unsigned index = 0, name##_once_ = 1; name##_once_; name##_once_ = 0)                 \
+		for (const struct column *name = NULL;                                             \
+		     index < (profile)->column_count && (name = &(profile)->columns[index], true); \
+		     index++)
 
 /* How the rows that share an ID fill another column. */
 enum repetition { ONE_ROW_EACH, FIRST_ROW_ONLY, SAME_VALUES, DIFFERENT_VALUES };

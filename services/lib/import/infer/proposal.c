@@ -123,12 +123,9 @@ static void conclude_review(struct draft *d)
 		list = DRAFT_TEXT(d, "%s%s%s", list, *list ? ", " : "",
 		                  is_ignored ? draft_heading(d, q->column) : pair);
 	}
-	for (struct str rest = d->answers; rest.len;) {
-		struct str answer = list_next(&rest, ','), id = list_next(&answer, '=');
-
+	FOR_EACH_ANSWER (id, answer, d->answers)
 		if (str_starts(id, STR("unused.")) || answer_find(d->basis.earlier_answers, id).ptr)
 			keep_answer(d, id, answer);
-	}
 	d->result->unreviewed = str_from_c(is_confirmed ? "" : list);
 	if (d->result->unreviewed.len)
 		message_append(&d->warnings,
@@ -145,8 +142,8 @@ static void put_reviewed(const struct draft *d, struct buf *out)
 {
 	const char *separator = "\nreviewed = ";
 
-	for (unsigned i = 0; i < d->profile.column_count; i++)
-		if (d->profile.columns[i].heading.len && !column_is_blank(&d->profile.columns[i])) {
+	FOR_EACH_COLUMN (i, column, &d->profile)
+		if (column->heading.len && !column_is_blank(column)) {
 			buf_printf(out, "%s%s", separator, draft_heading(d, i));
 			separator = "|";
 		}
@@ -209,15 +206,12 @@ struct rc proposal_check(const struct draft *d)
 			               "the proposed mapping is only a draft: answer the questions "
 			               "at its end. %s",
 			               d->result->review[i].text.ptr);
-	for (struct str rest = d->basis.request->answers; rest.len;) {
-		struct str answer = list_next(&rest, ','), id = list_next(&answer, '=');
-
+	FOR_EACH_ANSWER (id, answer, d->basis.request->answers)
 		if (!id_map_find(&d->asked, id))
 			return rc_fail(RC_USAGE,
 			               "there is no question \"%.*s\": remove the answer, or edit "
 			               "the mapping",
 			               STR_ARG(id));
-	}
 	return OK;
 }
 

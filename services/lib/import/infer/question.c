@@ -6,12 +6,9 @@
 
 struct str answer_find(struct str answers, struct str id)
 {
-	while (answers.len) {
-		struct str answer = list_next(&answers, ',');
-
-		if (str_eq(list_next(&answer, '='), id))
+	FOR_EACH_ANSWER (question, answer, answers)
+		if (str_eq(question, id))
 			return answer.ptr ? answer : STR("");
-	}
 	return str_of(NULL, 0);
 }
 
@@ -130,8 +127,8 @@ struct str draft_review(struct draft *d, const char *key, enum answer_origin ori
 
 	/* If too few columns have the expected type, the user can still choose any column. */
 	if (q->choice_count < 2 && q->field)
-		for (unsigned i = 0; i < d->profile.column_count; i++)
-			if (d->profile.columns[i].heading.len)
+		FOR_EACH_COLUMN (i, c, &d->profile)
+			if (c->heading.len)
 				draft_column_choice(d, q->field, i);
 	q->selected = find_choice(q, answer.ptr ? answer : stable);
 	if (q->selected.len) {

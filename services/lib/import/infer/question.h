@@ -8,8 +8,14 @@
 #define TALLY_IMPORT_QUESTION_H
 
 #include "services/lib/import/infer/draft.h"
+#include "services/lib/import/mapping/mapping.h"
 
-/* Returns the answer in a list such as "amount=total,seller=none", or an absent string. */
+/* Declares two strings, and sets them to each pair in a list such as "amount=total,seller=none". */
+#define FOR_EACH_ANSWER(id, answer, list)                \
+	for (struct str id, answer, id##_rest_ = (list); \
+	     id##_rest_.len &&                           \
+	     (answer = list_next(&id##_rest_, ','), id = list_next(&answer, '='), true);)
+/* Returns the answer in such a list, or an absent string. */
 struct str answer_find(struct str answers, struct str id);
 /* Returns an answer of the request itself, as opposed to a remembered one. */
 struct str answer_given(const struct import_request *, struct str id);

@@ -42,15 +42,12 @@ static void ask_for_id(struct sales *s)
 	d->needs_answers = true;
 	draft_question(d, "order_id", NO_COLUMN, "Which column has the order number?");
 	draft_choice(d, "auto", "None, each row is a separate sale", "orders", "order_id = auto");
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		const struct column *column = &d->profile.columns[i];
-
+	FOR_EACH_COLUMN (i, column, &d->profile)
 		if (!d->used[i] && column->type != COLUMN_DATE && column->value_count &&
 		    i != draft_find(d, "payee_id") &&
 		    word_occurs("about_number", column->heading) &&
 		    !word_occurs("about_no_order", column->heading))
 			draft_column_choice(d, "order_id", i);
-	}
 	suggested = d->question.choice_count > 1 ? NULL : "auto";
 	draft_column_choices(d, "order_id", COLUMN_TEXT);
 	answer = draft_review(d, likely == NO_COLUMN ? suggested : draft_key(d, likely),
@@ -91,12 +88,9 @@ static bool is_further_seller(const struct column *column)
 
 	if (key.len && isdigit((unsigned char)key.ptr[key.len - 1]))
 		return word_rank("payee_id", str_of(key.ptr, key.len - 1));
-	for (struct str rest = word_list("starts_further_seller"); rest.ptr;) {
-		struct str prefix = list_next(&rest, '|');
-
+	FOR_EACH_LISTED (prefix, word_list("starts_further_seller"), '|')
 		if (str_starts(key, prefix) && word_rank("payee_id", str_from(key, prefix.len)))
 			return true;
-	}
 	return false;
 }
 
@@ -143,9 +137,8 @@ static void choose_sellers(struct sales *s)
 		if (str_eq_c(draft_ask(d), "above"))
 			draft_fill_down(d, column);
 	}
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		if (d->used[i] || !d->profile.columns[i].value_count ||
-		    !is_further_seller(&d->profile.columns[i]))
+	FOR_EACH_COLUMN (i, c, &d->profile) {
+		if (d->used[i] || !c->value_count || !is_further_seller(c))
 			continue;
 		DRAFT_QUESTION(d, DRAFT_TEXT(d, "share.%s", draft_key(d, i)), i,
 		               "Does %s share the sale equally?", draft_heading(d, i));

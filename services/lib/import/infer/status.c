@@ -103,12 +103,9 @@ static bool has_answer_ending(const struct draft *d, unsigned column, struct str
 {
 	struct str prefix = arena_printf(d->arena, "%s.", draft_key(d, column));
 
-	for (struct str rest = d->answers; rest.len;) {
-		struct str answer = list_next(&rest, ',');
-
+	FOR_EACH_LISTED (answer, d->answers, ',')
 		if (str_starts(answer, prefix) && str_ends(answer, ending))
 			return true;
-	}
 	return false;
 }
 
@@ -344,8 +341,7 @@ static const char *unseen_values(struct draft *d, const struct column *column, c
 {
 	const char *values = "";
 
-	for (struct str rest = word_list(list); rest.len;) {
-		struct str value = list_next(&rest, '|');
+	FOR_EACH_LISTED (value, word_list(list), '|') {
 		bool is_seen = false;
 
 		for (unsigned i = 0; i < column->value_count; i++)
@@ -418,8 +414,7 @@ static bool occurs_in_win(const struct profile *p, unsigned column, struct str v
 
 void statuses_review_plain(struct draft *d, unsigned outcome, struct str won)
 {
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		const struct column *column = &d->profile.columns[i];
+	FOR_EACH_COLUMN (i, column, &d->profile) {
 		struct statuses found = { .items = { { .column = i, .is_open_ended = true } } };
 
 		if (d->used[i] || d->settled[i] || !column->heading.len ||

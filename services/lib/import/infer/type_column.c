@@ -20,12 +20,9 @@ static bool has_heading(const struct column *column, const char *list)
 	for (size_t i = 0; i < column->key.len && key.len < sizeof(buffer); i++)
 		if (column->key.ptr[i] != '/')
 			buffer[key.len++] = column->key.ptr[i];
-	for (struct str rest = word_list("ends_code"); rest.ptr;) {
-		struct str suffix = list_next(&rest, '|');
-
+	FOR_EACH_LISTED (suffix, word_list("ends_code"), '|')
 		if (str_ends(key, suffix) && word_rank(list, str_of(key.ptr, key.len - suffix.len)))
 			return true;
-	}
 	return word_rank(list, key);
 }
 

@@ -74,8 +74,7 @@ static bool is_in_review(const struct import_proposal *proposal, unsigned column
 /* A column that only some rows fill can mark those rows, as the date of a cancellation does. */
 void unused_review_rest(struct draft *d)
 {
-	for (unsigned i = 0; i < d->profile.column_count; i++) {
-		const struct column *column = &d->profile.columns[i];
+	FOR_EACH_COLUMN (i, column, &d->profile) {
 		enum answer_origin origin;
 
 		if (d->used[i] || !column->heading.len)

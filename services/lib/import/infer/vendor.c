@@ -60,16 +60,13 @@ static bool fits_answers(const struct draft *d, const struct mapping *format)
 {
 	bool has_lines = false;
 
-	for (struct str rest = d->answers; rest.len;) {
-		struct str answer = list_next(&rest, ','), id = list_next(&answer, '=');
-
+	FOR_EACH_ANSWER (id, answer, d->answers)
 		if (id.len &&
 		    !list_matches(STR("review|mapping|format|dates|seller|cost"), id, false) &&
 		    !str_starts(id, STR("column.")) && !str_starts(id, STR(ASSUMPTION_PREFIX)) &&
 		    !(str_starts(id, STR("unused.")) &&
 		      list_matches(STR("yes|exclude"), answer, false)))
 			return false;
-	}
 	for (unsigned i = 0; i < d->profile.pick_count; i++)
 		if (!column_pick_place(d->profile.picks[i].field))
 			return false;
@@ -268,10 +265,9 @@ static void put_format(struct draft *d, const struct mapping *format, struct str
 	for (unsigned i = 0; i < format->placeholder_count; i++)
 		for (struct str rest = format->placeholders[i]; rest.len;)
 			draft_use(d, draft_column_named(d, list_next(&rest, '|')));
-	for (unsigned i = 0; i < d->profile.column_count; i++)
+	FOR_EACH_COLUMN (i, c, &d->profile)
 		d->settled[i] |=
-			!format->reviewed.len ||
-			list_matches(format->reviewed, d->profile.columns[i].heading, false);
+			!format->reviewed.len || list_matches(format->reviewed, c->heading, false);
 	if (!format->source.len && !supplies(d, format, "payee_id"))
 		seller = draft_choose_seller(d, &column);
 	while (text.len) {

@@ -154,13 +154,10 @@ bool list_matches(struct str list, struct str text, bool as_prefix)
 	    (!memchr(list.ptr, text.ptr[0], list.len) &&
 	     !memchr(list.ptr, text.ptr[0] ^ ('a' - 'A'), list.len)))
 		return false;
-	while (list.len) {
-		struct str item = list_next(&list, '|');
-
+	FOR_EACH_LISTED (item, list, '|')
 		if (item.len && (as_prefix ? item.len <= text.len : item.len == text.len) &&
 		    strncasecmp(item.ptr, text.ptr, item.len) == 0)
 			return true;
-	}
 	return false;
 }
 
@@ -523,8 +520,7 @@ static struct rc check_section(const struct section *section, unsigned format)
 	                 (format >= MAPPING_FORMAT_REVIEWS && section->fields[FLD_GROSS_AMOUNT] &&
 	                  !section->fields[FLD_AMOUNT]);
 
-	for (struct str rest = str_from_c(section_kinds[section->kind].required); rest.ptr;) {
-		struct str name = list_next(&rest, '|');
+	FOR_EACH_LISTED (name, str_from_c(section_kinds[section->kind].required), '|') {
 		enum import_field field = import_field_find(name);
 
 		if (field < FLD_COUNT && !section->fields[field])

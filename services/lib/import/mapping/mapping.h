@@ -283,6 +283,10 @@ bool section_always_assumes(const struct section *, const struct filter *);
 
 /* Removes the first item from a list and returns it without surrounding spaces. */
 struct str list_next(struct str *rest, char separator);
+/* Declares `struct str item`, and sets it to each item of such a list in turn. */
+#define FOR_EACH_LISTED(item, list, separator)       \
+	for (struct str item, item##_rest_ = (list); \
+	     item##_rest_.len && (item = list_next(&item##_rest_, separator), true);)
 /* Compares the text with each item of a list such as "paid|refunded", ignoring ASCII case. */
 bool list_matches(struct str list, struct str text, bool as_prefix);
 /* Returns true if the text contains any item of such a list. */

@@ -51,9 +51,8 @@ static struct rc bind_template(struct source *source, const struct template_part
 
 		if (!part->is_placeholder)
 			continue;
-		for (struct str rest = part->text; rest.ptr;) {
+		FOR_EACH_LISTED (heading, part->text, '|') {
 			char buffer[SHEET_NAME_BYTES];
-			struct str heading = list_next(&rest, '|');
 			struct str name = sheet_plain_name(heading, buffer);
 			unsigned matches = 0;
 
@@ -103,8 +102,7 @@ static struct rc bind_inheriting(struct source *source, const struct mapping *ma
 
 static struct rc check_fill_down(const struct mapping *mapping)
 {
-	for (struct str rest = mapping->fill_down; rest.len;) {
-		struct str heading = list_next(&rest, '|');
+	FOR_EACH_LISTED (heading, mapping->fill_down, '|') {
 		char buffer[SHEET_NAME_BYTES];
 
 		if (!is_mapped_heading(mapping, sheet_plain_name(heading, buffer)))
@@ -294,13 +292,11 @@ const struct binding *bind_negative_payments(struct binding *payments, struct ar
 
 	if (payments->refunds)
 		return payments->refunds;
-	section = arena_alloc(arena, sizeof(*section));
-	*section = *payments->section;
+	section = ARENA_COPY(arena, *payments->section);
 	section->kind = SECTION_REFUNDS;
 	section->fields[FLD_REFUND_ID] = section->fields[FLD_PAYMENT_ID];
 	section->fields[FLD_PAYMENT_ID] = NULL;
-	refunds = arena_alloc(arena, sizeof(*refunds));
-	*refunds = *payments;
+	refunds = ARENA_COPY(arena, *payments);
 	refunds->section = section;
 	for (unsigned i = 0; i < refunds->field_count; i++) {
 		if (refunds->fields[i] == FLD_PAYMENT_ID)

@@ -7,16 +7,15 @@
 /* A team that has members needs no record of its own. */
 static bool is_unit_id(const struct import_input *input, struct str id, int64_t at_ms)
 {
-	const struct str *payee_ids = input->payees.items;
 	const struct unit_defined *unit;
 
 	for (unsigned place = 0;
 	     (unit = reference_next_unit(&input->context->reference, at_ms, &place));)
 		if (str_eq(unit->unit_id, id))
 			return true;
-	for (unsigned i = 0; i < input->payees.count; i++) {
+	FOR_EACH_IN_MAP (const struct str, payee_id, input->payees) {
 		const struct person_defined *person =
-			reference_person(&input->context->reference, payee_ids[i], at_ms);
+			reference_person(&input->context->reference, *payee_id, at_ms);
 
 		if (person && str_eq(person->team_id, id))
 			return true;

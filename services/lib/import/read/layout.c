@@ -310,13 +310,10 @@ struct rc layout_check_totals(struct import_input *input, struct source *source)
 /* Sets *found if the row contains a text that the mapping rules out. */
 static void search_row(const struct source *source, const struct sheet_row *row, struct str *found)
 {
-	for (struct str rest = source->mapping->unexpected_titles; rest.len;) {
-		struct str text = list_next(&rest, '|');
-
+	FOR_EACH_LISTED (text, source->mapping->unexpected_titles, '|')
 		for (unsigned i = 0; i < row->count; i++)
 			if (list_occurs_in(text, row->cells[i].text))
 				*found = text;
-	}
 }
 
 struct rc titles_check(struct import_input *input, struct source *source)

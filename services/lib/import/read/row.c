@@ -368,9 +368,8 @@ static void merge_field(struct row *merged, const struct row *row, enum import_f
 			input_exclude(row->input, row->link, kind, STEP_REPEATED);
 	if (field == FLD_DISCOUNT_AMOUNT && row_section(row) == SECTION_LINES &&
 	    row_mapping(row)->policies[POLICY_REPEATED] == REPEATED_TOTAL) {
-		struct row_value *sum = arena_alloc(row->context->batch, sizeof(*sum));
+		struct row_value *sum = ARENA_COPY(row->context->batch, *value);
 
-		*sum = *value;
 		sum->addend = known;
 		if (row->link->binding == known->origin->link->binding) /* Files can overlap. */
 			merged->values[field] = sum;
@@ -406,8 +405,7 @@ struct row *rows_merge(const struct row *rows, enum section_kind kind)
 		if (row_section(row) != kind)
 			continue;
 		if (!merged) {
-			merged = arena_alloc(row->context->batch, sizeof(*merged));
-			*merged = *row;
+			merged = ARENA_COPY(row->context->batch, *row);
 			continue;
 		}
 		merged->mapped |= row->mapped;

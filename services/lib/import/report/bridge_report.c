@@ -96,8 +96,6 @@ static void put_bridge_json(const struct import_bridges *all, enum bridge_kind k
 
 static void put_example_json(const struct worked_order *order, struct json *j)
 {
-	const struct worked_commission *commissions = order->commissions.items;
-
 	json_put_open(j, "example", '{');
 	json_put_str(j, "order_id", order->order_id);
 	json_put_str(j, "currency", order->currency);
@@ -105,10 +103,10 @@ static void put_example_json(const struct worked_order *order, struct json *j)
 	json_put_i64(j, "tax", order->tax_minor);
 	json_put_i64(j, "net", order->net_minor);
 	json_put_open(j, "commissions", '[');
-	for (unsigned i = 0; i < order->commissions.count; i++) {
+	FOR_EACH_IN_MAP (const struct worked_commission, commission, order->commissions) {
 		json_open(j, '{');
-		json_put_str(j, "payee_id", commissions[i].payee_id);
-		json_put_i64(j, "amount", commissions[i].amount_minor);
+		json_put_str(j, "payee_id", commission->payee_id);
+		json_put_i64(j, "amount", commission->amount_minor);
 		json_close(j, '}');
 	}
 	json_close(j, ']');
@@ -119,9 +117,8 @@ void bridges_put_json(const struct import_bridges *all, struct json *j)
 {
 	json_put_open(j, "bridges", '[');
 	for (enum bridge_kind kind = 0; kind < BRIDGE_KINDS; kind++)
-		for (unsigned i = 0; i < all->by_currency[kind].count; i++)
-			put_bridge_json(all, kind,
-			                (const struct bridge *)all->by_currency[kind].items + i, j);
+		FOR_EACH_IN_MAP (const struct bridge, bridge, all->by_currency[kind])
+			put_bridge_json(all, kind, bridge, j);
 	json_close(j, ']');
 	if (all->example.order_id.ptr)
 		put_example_json(&all->example, j);
@@ -191,7 +188,6 @@ static void put_bridge_text(const struct import_bridges *all, enum bridge_kind k
 
 static void put_example_text(const struct worked_order *order, struct buf *out)
 {
-	const struct worked_commission *commissions = order->commissions.items;
 	struct text_table t = { out, order->commissions.arena, order->currency };
 
 	buf_put_char(out, '\n');
@@ -203,20 +199,18 @@ static void put_example_text(const struct worked_order *order, struct buf *out)
 		put_line(&t, STR("  without tax and shipping"),
 		         (struct bridge_line){ 0, order->net_minor });
 	t.currency = order->pay_currency;
-	for (unsigned i = 0; i < order->commissions.count; i++)
+	FOR_EACH_IN_MAP (const struct worked_commission, commission, order->commissions)
 		put_line(&t,
 		         arena_printf(t.arena, "  commission of %.*s, in %.*s",
-		                      STR_ARG(commissions[i].payee_id), STR_ARG(t.currency)),
-		         (struct bridge_line){ 0, commissions[i].amount_minor });
+		                      STR_ARG(commission->payee_id), STR_ARG(t.currency)),
+		         (struct bridge_line){ 0, commission->amount_minor });
 }
 
 void bridges_put_text(const struct import_bridges *all, struct buf *out)
 {
 	for (enum bridge_kind kind = 0; kind < BRIDGE_KINDS; kind++)
-		for (unsigned i = 0; i < all->by_currency[kind].count; i++)
-			put_bridge_text(all, kind,
-			                (const struct bridge *)all->by_currency[kind].items + i,
-			                out);
+		FOR_EACH_IN_MAP (const struct bridge, bridge, all->by_currency[kind])
+			put_bridge_text(all, kind, bridge, out);
 	if (all->example.order_id.ptr && !all->is_read_back)
 		put_example_text(&all->example, out);
 }

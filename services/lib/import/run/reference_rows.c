@@ -136,7 +136,6 @@ void reference_rows_read(struct import_input *input, struct reference_rows *rows
 {
 	struct arena *arena = input->context->memory;
 	struct builder b = { input, rows, ID_MAP(struct unit, arena), ID_MAP(struct unit, arena) };
-	const struct str *sellers = input->sellers.items;
 
 	for (enum record_kind kind = RECORD_PERSON; kind <= RECORD_PRODUCT; kind++)
 		FOR_EACH_RECORD (r, input, kind) {
@@ -144,16 +143,15 @@ void reference_rows_read(struct import_input *input, struct reference_rows *rows
 			if (!r->invalid)
 				read_record(&b, r, kind == RECORD_PERSON);
 		}
-	for (unsigned i = 0; i < input->sellers.count; i++) {
-		struct str where = message_printf(arena, "seller %.*s", STR_ARG(sellers[i]));
+	FOR_EACH_IN_MAP (const struct str, seller, input->sellers) {
+		struct str where = message_printf(arena, "seller %.*s", STR_ARG(*seller));
 		json_t *person;
 
-		if (index_find(input, RECORD_PERSON, sellers[i]) ||
-		    sellers_contain(input, sellers[i]))
+		if (index_find(input, RECORD_PERSON, *seller) || sellers_contain(input, *seller))
 			continue;
-		sellers_add(input, sellers[i], STR(""));
-		person = record_new("person", "payee_id", sellers[i]);
-		complete_person(&b, person, sellers[i], where);
+		sellers_add(input, *seller, STR(""));
+		person = record_new("person", "payee_id", *seller);
+		complete_person(&b, person, *seller, where);
 		ARENA_APPEND(arena, *rows, (struct table_record){ person, where });
 	}
 }

@@ -49,7 +49,6 @@ struct rc import_store_assumptions(const struct import_input *input)
 	struct assumption_set *set = input->context->assumptions;
 	struct session *session = input->context->session;
 	const struct reference_snapshot *snapshot;
-	const struct import_assumed *records;
 	struct id_map changes;
 
 	if (!set || !input->sources || (!set->groups.count && !set->has_stored))
@@ -57,11 +56,10 @@ struct rc import_store_assumptions(const struct import_input *input)
 	TRY(session_snapshot(session, &snapshot));
 	set->layout = source_layout(&input->sources->rows.header, session->memory);
 	changes = assumption_set_changes(set, snapshot, presence_of, input);
-	records = changes.items;
 	if (!changes.count)
 		return OK;
 	TRY(session_begin(session, IMPORT_TRANSACTION, false, IMPORT_TRANSACTION_MS));
-	FOR_EACH_N (const struct import_assumed, record, records, changes.count)
+	FOR_EACH_IN_MAP (const struct import_assumed, record, changes)
 		TRY(check_transaction(
 			session, letter_send_reference(session, "assumption", record->assumption_id,
 		                                       &import_assumed_type, record)));

@@ -173,15 +173,13 @@ static struct rc prepare_reversal(struct reversal *r, struct str *document)
 {
 	struct session *session = r->context->session;
 	const char *topic = connection_topic(session->config, "reference", session->memory);
-	struct imported_key *keys;
 	int64_t next;
 
 	TRY(kafka_cluster_read(session->cluster, topic, 0, 0, read_current, r, &next));
 	TRY(kafka_cluster_read(session->cluster, topic, 0, 0, read_history, r, &next));
-	keys = r->keys.items;
-	for (unsigned i = 0; i < r->keys.count; i++) {
+	FOR_EACH_IN_MAP (struct imported_key, key, r->keys) {
 		arena_clear(r->context->batch);
-		keys[i].outcome = reverse(r, &keys[i]);
+		key->outcome = reverse(r, key);
 	}
 	warn_of_kept(r, KEPT_NEW, "they are new and other orders may need them");
 	warn_of_kept(r, KEPT_REPUBLISHED, "they have been published again since the import");

@@ -82,10 +82,9 @@ void diff_affects(struct diff *diff, int64_t at_ms)
 void diff_add_file_amount(struct diff *diff, enum import_total total, int64_t at_ms,
                           int64_t amount_minor)
 {
-	struct diff_amount *amount = arena_alloc(diff->context->batch, sizeof(*amount));
+	struct diff_amount amount = { diff->amounts, total, false, at_ms, amount_minor };
 
-	*amount = (struct diff_amount){ diff->amounts, total, false, at_ms, amount_minor };
-	diff->amounts = amount;
+	diff->amounts = ARENA_COPY(diff->context->batch, amount);
 }
 
 void diff_add_stored_amount(struct diff *diff, enum import_total total, int64_t at_ms,

@@ -10,8 +10,7 @@ struct transfer *account_append(const struct account *a, struct transfer **list,
 {
 	while (*list)
 		list = &(*list)->next;
-	*list = arena_alloc(a->diff->context->batch, sizeof(item));
-	**list = item;
+	*list = ARENA_COPY(a->diff->context->batch, item);
 	return *list;
 }
 
@@ -19,23 +18,21 @@ struct transfer *account_append(const struct account *a, struct transfer **list,
 static struct transfer *add_stored(const struct account *a, struct transfer **list, struct str id,
                                    int64_t amount_minor, int64_t at_ms)
 {
-	struct transfer *later;
+	struct transfer item = { .name = revision_base(id),
+		                 .id = id,
+		                 .stored_id = id,
+		                 .amount_minor = amount_minor,
+		                 .stored_minor = amount_minor,
+		                 .at_ms = at_ms,
+		                 .stored_ms = at_ms,
+		                 .time_field = FLD_TIME,
+		                 .is_merged = transfer_id_is_level(id) };
 
 	while (*list && (!a->stored->internal.cash || (*list)->at_ms <= at_ms))
 		list = &(*list)->next;
-	later = *list;
-	*list = NULL;
-	return account_append(a, list,
-	                      (struct transfer){ .next = later,
-	                                         .name = revision_base(id),
-	                                         .id = id,
-	                                         .stored_id = id,
-	                                         .amount_minor = amount_minor,
-	                                         .stored_minor = amount_minor,
-	                                         .at_ms = at_ms,
-	                                         .stored_ms = at_ms,
-	                                         .time_field = FLD_TIME,
-	                                         .is_merged = transfer_id_is_level(id) });
+	item.next = *list;
+	*list = ARENA_COPY(a->diff->context->batch, item);
+	return *list;
 }
 
 /* A refund can name a payment that has not arrived, which is then listed with an amount of 0. */
@@ -57,24 +54,21 @@ static void copy_reported(struct account *a, const struct order_cash *cash, bool
 {
 	for (uint32_t i = 0; cash && i < cash->transfers.count; i++) {
 		const struct order_transfer *t = &cash->transfers.items[i];
-		struct order_refund *r;
+		struct order_refund r = { .payment_id = t->payment_id,
+			                  .refund_id = t->refund_id,
+			                  .amount_minor = t->amount_minor,
+			                  .time_ms = t->time_ms,
+			                  .lines = t->lines,
+			                  .still_owed = t->still_owed };
+		struct transfer *copy;
 
 		if ((t->refund_id.ptr != NULL) != refunds || transfer_removal(cash, t) ||
 		    !transfer_amount_minor(cash, t))
 			continue;
-		if (!refunds) {
-			add_stored(a, &a->payments, t->payment_id, t->amount_minor, t->time_ms)
-				->is_merged = !t->deducted;
-			continue;
-		}
-		r = arena_alloc(a->diff->context->batch, sizeof(*r));
-		*r = (struct order_refund){ .payment_id = t->payment_id,
-			                    .refund_id = t->refund_id,
-			                    .amount_minor = t->amount_minor,
-			                    .time_ms = t->time_ms,
-			                    .lines = t->lines,
-			                    .still_owed = t->still_owed };
-		add_refund(a, r)->is_merged = !t->deducted;
+		copy = refunds ? add_refund(a, ARENA_COPY(a->diff->context->batch, r))
+		               : add_stored(a, &a->payments, t->payment_id, t->amount_minor,
+		                            t->time_ms);
+		copy->is_merged = !t->deducted;
 	}
 }
 

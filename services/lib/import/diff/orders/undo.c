@@ -41,8 +41,7 @@ static struct past_event *applied_events(const struct diff *diff, const struct o
 	for (const struct past_event *past = diff->past->undo->first; past; past = past->next) {
 		if (!was_applied(stored, &past->event, seen))
 			continue;
-		*tail = arena_alloc(diff->context->batch, sizeof(*past));
-		**tail = *past;
+		*tail = ARENA_COPY(diff->context->batch, *past);
 		tail = &(*tail)->next;
 	}
 	*tail = NULL;

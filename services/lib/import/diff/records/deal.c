@@ -132,20 +132,18 @@ struct rc deals_load(struct comparison *comparison)
 	struct deal_scan scan = { .comparison = comparison,
 		                  .query = import_query(comparison->context) };
 	struct id_map indexed = ID_MAP(struct str, comparison->context->memory);
-	const struct str *names;
 	enum index_state state;
 
 	TRY(index_state_read(&scan.query, &leads_worker, &state));
 	if (state == INDEX_READY)
 		TRY(find_indexed(comparison->input, &indexed));
-	names = indexed.items;
 	FOR_EACH_RECORD (deal, comparison->input, RECORD_DEAL)
 		*stored_deals(comparison, deal) = NULL;
 	for (size_t i = 0; i < ARRAY_LENGTH(families); i++) {
 		scan.family = families[i];
-		for (unsigned n = 0; n < indexed.count; n++)
-			if (str_starts(names[n], key_prefix(scan.family)))
-				TRY(on_key(&scan, names[n]));
+		FOR_EACH_IN_MAP (const struct str, name, indexed)
+			if (str_starts(*name, key_prefix(scan.family)))
+				TRY(on_key(&scan, *name));
 		if (state != INDEX_READY)
 			TRY(redis_admin_scan_names(comparison->context->session->redis,
 			                           key_prefix(scan.family), on_key, &scan));

@@ -48,7 +48,7 @@ static struct rc on_stored_order(void *self, int32_t partition, struct str id, s
 {
 	struct customer_orders *customer;
 	struct comparison *comparison = self;
-	struct past_order *past;
+	struct past_order past;
 	struct order order;
 
 	(void)partition;
@@ -61,19 +61,16 @@ static struct rc on_stored_order(void *self, int32_t partition, struct str id, s
 	                   : NULL;
 	if (!customer)
 		return OK;
-	past = arena_alloc(comparison->context->memory, sizeof(*past));
-	*past = (struct past_order){
+	past = (struct past_order){
 		customer->first, order.created_ms,
 		order_totals_of(&order, comparison->context->batch).revenue_minor
 	};
-	customer->first = past;
+	customer->first = ARENA_COPY(comparison->context->memory, past);
 	return OK;
 }
 
 struct rc participants_load_orders(struct comparison *comparison, const struct fleet *orders)
 {
-	const struct customer_orders *customers;
-
 	comparison->participant_orders =
 		ID_MAP(struct customer_orders, comparison->context->memory);
 	FOR_EACH_RECORD (r, comparison->input, RECORD_PARTICIPANT)
@@ -82,9 +79,8 @@ struct rc participants_load_orders(struct comparison *comparison, const struct f
 	TRY(orders_each_between(comparison->context->session, orders,
 	                        (struct order_range){ .end_ms = INT64_MAX }, on_stored_order,
 	                        comparison));
-	customers = comparison->participant_orders.items;
-	for (unsigned i = 0; i < comparison->participant_orders.count; i++)
-		if (customers[i].first)
+	FOR_EACH_IN_MAP (const struct customer_orders, customer, comparison->participant_orders)
+		if (customer->first)
 			return OK;
 	if (!comparison->context->request->undo)
 		IMPORT_WARN(comparison->context,
