@@ -351,9 +351,8 @@ static struct rc stored_choice_apply(struct mapping_choice *choice, struct uncha
 		            orders.count, STR_ARG(orders.example));
 	if (!can_ask(context->request) || (!orders.count && !answer.len))
 		return OK;
-	ARENA_ROOM(context->memory, proposal->review, proposal->review_count,
-	           proposal->review_capacity);
-	proposal->review[proposal->review_count++] = question_of(orders, answer, context->memory);
+	ARENA_APPEND_N(context->memory, proposal->review, proposal->review_count,
+	               proposal->review_capacity, question_of(orders, answer, context->memory));
 	proposal->is_remembered = false;
 	if (answer.len)
 		return OK;

@@ -192,11 +192,10 @@ static struct rc compare_with_proposal(struct job *job)
 	if (sales_and_pay_digest(&proposed) == sales_and_pay_digest(job->result))
 		return OK;
 	import_assume(&job->context, (struct assumption){ .kind = ASSUMED_MAPPING });
-	findings_warning(
-		job->context.findings, STR(""),
-		"the mapping or answers of an earlier import are reused, but a new proposal "
-		"gives different sales or pay: pass --mapping, or choose with --answer "
-		"mapping=remembered or --answer mapping=new");
+	IMPORT_WARN(&job->context,
+	            "the mapping or answers of an earlier import are reused, but a new proposal "
+	            "gives different sales or pay: pass --mapping, or choose with --answer "
+	            "mapping=remembered or --answer mapping=new");
 	return OK;
 }
 
@@ -293,12 +292,9 @@ static void describe_for_audit(const struct job *job)
 	const struct import_run *undone = job->baseline.undone;
 	const struct session *session = job->context.session;
 
-	for (unsigned i = 0; i < request->file_count; i++) {
-		const struct import_file *file = &request->files[i];
-
+	FOR_EACH_N (const struct import_file, file, request->files, request->file_count)
 		audit_describe(session->audit, "import", str_from_c(file->name),
 		               "File %s (%zu bytes)", file->name, file->content.len);
-	}
 	if (undone)
 		audit_describe(session->audit, "import", undone->file, "Undo of import %.*s",
 		               STR_ARG(undone->id));

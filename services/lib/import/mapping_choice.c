@@ -250,17 +250,14 @@ static struct rc apply_options(const struct import_request *request, struct mapp
 
 static struct rc check_sections(const struct import_request *request, const struct mapping *mapping)
 {
-	for (unsigned i = 0; request->marketing_only && i < mapping->section_count; i++) {
-		const struct section *section = &mapping->sections[i];
-
-		if (section->kind != SECTION_CAMPAIGNS && section->kind != SECTION_EXPERIMENTS &&
-		    section->kind != SECTION_COSTS && section->kind != SECTION_LEADS &&
-		    section->kind != SECTION_LOOKUP)
+	FOR_EACH_N (const struct section, s, mapping->sections, mapping->section_count)
+		if (request->marketing_only && s->kind != SECTION_CAMPAIGNS &&
+		    s->kind != SECTION_EXPERIMENTS && s->kind != SECTION_COSTS &&
+		    s->kind != SECTION_LEADS && s->kind != SECTION_LOOKUP)
 			return rc_fail(RC_DATA,
 			               "%.*s cannot be imported here: upload campaigns, "
 			               "experiments, leads or costs",
-			               STR_ARG(section->title));
-	}
+			               STR_ARG(s->title));
 	return OK;
 }
 

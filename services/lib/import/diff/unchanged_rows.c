@@ -110,19 +110,18 @@ static struct rc find_matches(struct baseline *baseline, struct reading *reading
 
 struct rc unchanged_rows_find(struct baseline *baseline, struct unchanged_rows *out)
 {
-	const struct import_record *first = baseline->input->records[RECORD_ORDER].first;
 	struct reading current = { .mapping = baseline->input->mapping, .scope.kind = SCOPE_ALL };
 	SCOPED_ARENA(scratch, SCRATCH_ARENA_BYTES);
 
 	*out = (struct unchanged_rows){ .baseline = baseline,
 		                        .pending = ID_MAP(struct pending_order,
 		                                          baseline->context->memory) };
-	for (const struct import_record *r = first; r; r = r->next)
+	FOR_EACH_RECORD (r, baseline->input, RECORD_ORDER)
 		out->stored_count += history_of(baseline, r) != NULL;
 	if (!out->stored_count)
 		return OK;
 	TRY(find_matches(baseline, &current, &scratch));
-	for (const struct import_record *r = first; r; r = r->next) {
+	FOR_EACH_RECORD (r, baseline->input, RECORD_ORDER) {
 		const struct order_history *history = history_of(baseline, r);
 
 		if (history && history->writer)
@@ -262,10 +261,9 @@ static bool has_moved(const struct import_record *record)
 struct doubtful_orders unchanged_rows_decide(struct unchanged_rows *rows, bool holds)
 {
 	struct baseline *baseline = rows->baseline;
-	const struct import_record *first = baseline->input->records[RECORD_ORDER].first;
 	struct doubtful_orders doubtful = { .count = 0 };
 
-	for (const struct import_record *r = first; r; r = r->next) {
+	FOR_EACH_RECORD (r, baseline->input, RECORD_ORDER) {
 		struct pending_order *order = id_map_find(&rows->pending, r->id);
 
 		if (!order || order->is_settled || !(r->has_header || has_moved(r)) ||
@@ -277,7 +275,7 @@ struct doubtful_orders unchanged_rows_decide(struct unchanged_rows *rows, bool h
 		if (!doubtful.count++)
 			doubtful.example = r->id;
 	}
-	for (const struct import_record *r = first; r; r = r->next)
+	FOR_EACH_RECORD (r, baseline->input, RECORD_ORDER)
 		if (has_moved(r) && baseline_order(baseline, r->related)->is_held)
 			baseline_order(baseline, r)->is_held = true;
 	return doubtful;

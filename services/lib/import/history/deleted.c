@@ -408,13 +408,11 @@ static bool is_expected(const struct deletions *d, const struct import_record *o
 static bool apply_policy(struct import_input *input, struct str description, int32_t day,
                          bool is_covered)
 {
-	struct period_name date = period_of(PERIOD_DAY, day);
-
 	if (is_covered ? missing_voids(input->mapping)
 	               : input->mapping->policies[POLICY_MISSING] == MISSING_VOID_ALL)
 		return true;
 	IMPORT_WARN(input->context, "the files lack or exclude %.*s (%s), which still counts; %s",
-	            STR_ARG(description), date.text, missing_advice(input));
+	            STR_ARG(description), period_of(PERIOD_DAY, day).text, missing_advice(input));
 	return false;
 }
 

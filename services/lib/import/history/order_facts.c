@@ -271,9 +271,8 @@ uint64_t fact_digest(enum order_fact fact, const struct order_facts *facts, cons
 	}
 	switch ((int)fact) {
 	case FACT_SELLERS:
-		for (unsigned i = 0; i < order->splits.count; i++)
-			digest += record_digest(&order_created_split_type, &order->splits.items[i],
-			                        0);
+		FOR_EACH (const struct order_created_split, split, order->splits)
+			digest += record_digest(&order_created_split_type, split, 0);
 		return digest;
 	case FACT_OVERLAYS: /* A file has no weights for overlays, so they are not compared. */
 		FOR_EACH (const struct order_created_overlay, overlay, order->overlays)

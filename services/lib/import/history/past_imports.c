@@ -148,7 +148,7 @@ static int newest_first(const void *left, const void *right)
 {
 	const struct import_run *a = left, *b = right;
 
-	return (a->started_ms < b->started_ms) - (a->started_ms > b->started_ms);
+	return COMPARE_NUMBERS(b->started_ms, a->started_ms);
 }
 
 struct rc import_list(struct session *session, struct import_runs *out)

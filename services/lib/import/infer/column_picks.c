@@ -251,18 +251,16 @@ static bool names_column(const struct draft *d, struct str text, unsigned column
  * discount needs no field if the amount already reflects it. */
 void column_picks_verify(struct draft *d)
 {
-	for (unsigned i = 0; i < d->profile.pick_count && !d->result->open_count && !d->error;
-	     i++) {
-		const struct column_pick *pick = &d->profile.picks[i];
-
-		if (pick->column != NO_COLUMN && !pick->is_suggested &&
+	if (d->result->open_count)
+		return;
+	FOR_EACH_N (const struct column_pick, pick, d->profile.picks, d->profile.pick_count)
+		if (!d->error && pick->column != NO_COLUMN && !pick->is_suggested &&
 		    strcmp(pick->field, "discount") != 0 &&
 		    !names_column(d, buf_str(&d->text), pick->column))
 			d->error = DRAFT_MESSAGE(d,
 			                         "%s has no effect with the other columns: do not "
 			                         "choose %s for it, or edit the mapping",
 			                         pick->field, draft_heading(d, pick->column));
-	}
 }
 
 static unsigned mapped_column(const struct draft *d, const char *field)

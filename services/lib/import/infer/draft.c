@@ -2,6 +2,7 @@
 #include "services/lib/import/infer/draft.h"
 
 #include "services/lib/import/mapping/mapping.h"
+#include "services/lib/import/vocabulary/words.h"
 
 #define SAMPLES 3
 #define SAMPLE_BYTES 32
@@ -11,7 +12,21 @@
 
 unsigned draft_find(const struct draft *d, const char *list)
 {
-	return profile_find(&d->profile, list);
+	unsigned best = NO_COLUMN, best_rank = 0;
+	const struct column_pick *pick = profile_pick(&d->profile, list);
+
+	if (pick)
+		return pick->column;
+	FOR_EACH_COLUMN (i, column, &d->profile) {
+		unsigned rank = word_rank(list, column->heading);
+
+		if (rank && (!best_rank || rank < best_rank) &&
+		    !profile_is_reserved(&d->profile, i)) {
+			best = i;
+			best_rank = rank;
+		}
+	}
+	return best;
 }
 
 unsigned draft_likely(const struct draft *d, const char *name)

@@ -72,6 +72,7 @@ struct draft {
 
 /* Returns the column that a likely_ list suggests for a new source, or NO_COLUMN. */
 unsigned draft_likely(const struct draft *, const char *name);
+/* Returns the picked column, or else the best heading that is not reserved. */
 unsigned draft_find(const struct draft *, const char *list);
 bool draft_has(const struct draft *, const char *list);
 bool draft_is_unused(const struct draft *, unsigned column, enum column_type);

@@ -2,7 +2,6 @@
 #include "services/lib/import/infer/profile.h"
 
 #include <ctype.h>
-#include <limits.h>
 #include <stdlib.h>
 
 #include "common/base/hash.h"
@@ -40,24 +39,6 @@ bool profile_is_reserved(const struct profile *p, unsigned column)
 		    !attribute_name(str_from_c(p->picks[i].field)).ptr)
 			return p->columns[column].type != COLUMN_DATE;
 	return false;
-}
-
-unsigned profile_find(const struct profile *p, const char *list)
-{
-	unsigned best = NO_COLUMN, best_rank = UINT_MAX;
-	const struct column_pick *pick = profile_pick(p, list);
-
-	if (pick)
-		return pick->column;
-	for (unsigned i = 0; i < p->column_count; i++) {
-		unsigned rank = word_rank(list, p->columns[i].heading);
-
-		if (rank && rank < best_rank && !profile_is_reserved(p, i)) {
-			best = i;
-			best_rank = rank;
-		}
-	}
-	return best;
 }
 
 /* ---- values ---- */
@@ -204,8 +185,7 @@ static void infer_type(struct profile *p, unsigned index)
 		                       &micros)) {
 			numbers++;
 			column->has_percent_sign |= str_ends(text, STR("%"));
-			if (llabs(micros) > column->largest_micros)
-				column->largest_micros = llabs(micros);
+			column->largest_micros = MAX(column->largest_micros, llabs(micros));
 		}
 	}
 	if (column->value_count)

@@ -92,8 +92,6 @@ bool column_is_numeric(const struct column *);
 const struct column_pick *profile_pick(const struct profile *, const char *field);
 /* Reports whether a pick keeps other fields from recognizing the column. */
 bool profile_is_reserved(const struct profile *, unsigned column);
-/* Returns the picked column, or else the best heading that is not reserved. */
-unsigned profile_find(const struct profile *, const char *list);
 /* Both accept NO_COLUMN. A cell that is empty or not a number gives 0. */
 struct str profile_text(const struct profile *, unsigned row, unsigned column);
 int64_t profile_micros(const struct profile *, unsigned row, unsigned column);

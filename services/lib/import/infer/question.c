@@ -145,8 +145,7 @@ struct str draft_review(struct draft *d, const char *key, enum answer_origin ori
 	if (q->column != NO_COLUMN && q->topic == TOPIC_OTHER)
 		d->settled[q->column] = true;
 	result->open_count += q->origin == ANSWER_NONE;
-	ARENA_ROOM(d->arena, result->review, result->review_count, result->review_capacity);
-	result->review[result->review_count++] = *q;
+	ARENA_APPEND_N(d->arena, result->review, result->review_count, result->review_capacity, *q);
 	return q->selected;
 }
 

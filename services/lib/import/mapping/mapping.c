@@ -200,10 +200,9 @@ static struct rc parse_placeholder(struct mapping *mapping, struct template_part
 		if (!list_next(&rest, '|').len || ++count > MAPPING_MAX_FALLBACKS)
 			return rc_fail(RC_DATA, "braces must contain 1 to %d column headings",
 			               MAPPING_MAX_FALLBACKS);
-	ARENA_ROOM(arena, mapping->placeholders, mapping->placeholder_count,
-	           mapping->placeholder_capacity);
-	part->number = mapping->placeholder_count++;
-	mapping->placeholders[part->number] = part->text;
+	part->number = mapping->placeholder_count;
+	ARENA_APPEND_N(arena, mapping->placeholders, mapping->placeholder_count,
+	               mapping->placeholder_capacity, part->text);
 	return OK;
 }
 

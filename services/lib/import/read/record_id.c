@@ -132,7 +132,6 @@ struct str generate_order_id(struct layout_reader *reader, struct id_map *counte
 	struct arena *arena = reader->input->context->batch;
 	uint64_t hash = hash64(reader->input->event_source);
 	struct id_counter *counter;
-	struct period_name date;
 	int32_t day = 0;
 	struct str id;
 
@@ -148,8 +147,7 @@ struct str generate_order_id(struct layout_reader *reader, struct id_map *counte
 		else if (value)
 			hash = hash64_with(hash, name_normalize(value_text(value), arena));
 	}
-	date = period_of(PERIOD_DAY, day);
-	id = arena_printf(arena, "%s.%0*" PRIx64, date.text, HASH_DIGITS,
+	id = arena_printf(arena, "%s.%0*" PRIx64, period_of(PERIOD_DAY, day).text, HASH_DIGITS,
 	                  hash >> (64 - 4 * HASH_DIGITS));
 	counter = id_map_intern(counters, id);
 	return arena_printf(arena, "%.*s.%u", STR_ARG(id), ++counter->count);

@@ -38,7 +38,7 @@ static void add_unit(struct builder *b, struct id_map *units, struct unit unit, 
 
 	if (!unit.id.len || id_map_find(units, unit.id))
 		return;
-	known = id_map_get(units, arena_str(arena, unit.id));
+	known = id_map_intern(units, unit.id);
 	known->parent_id = arena_str(arena, unit.parent_id);
 	record = record_new(units == &b->teams ? "team" : "region", "unit_id", unit.id);
 	if (unit.parent_id.ptr)
@@ -68,11 +68,8 @@ static json_t *read_field(const struct row *row, enum import_field field)
 
 	if (!row->values[field])
 		return json_null();
-	if (import_fields[field].type == VALUE_TIME) {
-		struct period_name day = period_of(PERIOD_DAY, row_day(row, field));
-
-		return text_or_null(period_str(&day));
-	}
+	if (import_fields[field].type == VALUE_TIME)
+		return json_string(period_of(PERIOD_DAY, row_day(row, field)).text);
 	if (field == FLD_UNIT_COST)
 		return json_integer(read_unit_cost(row));
 	if (field != FLD_LEVEL)

@@ -82,14 +82,12 @@ struct rc trial_read_commissions(struct import_input *input, struct import_resul
 		for (unsigned i = 0; i < input->payees.count; i++)
 			pay[i] = QUERY_RECORD(&query, pay, KEY(KEY_PAY, sellers[i], month));
 		TRY(query_run(&query));
-		for (unsigned i = 0; i < input->payees.count; i++) {
-			if (!pay[i]->payable_minor)
-				continue;
-			ARENA_APPEND_N(arena, result->commissions, result->commission_count,
-			               capacity,
-			               (struct import_commission){ sellers[i], month,
-			                                           pay[i]->payable_minor });
-		}
+		for (unsigned i = 0; i < input->payees.count; i++)
+			if (pay[i]->payable_minor)
+				ARENA_APPEND_N(arena, result->commissions, result->commission_count,
+				               capacity,
+				               (struct import_commission){ sellers[i], month,
+				                                           pay[i]->payable_minor });
 	}
 	return OK;
 }

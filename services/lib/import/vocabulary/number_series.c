@@ -52,8 +52,7 @@ struct str number_in_file(const struct section *section, struct str id)
 
 	if (!first || section->generates_id)
 		return STR("");
-	return !first->is_placeholder && str_starts(id, first->text) ? str_from(id, first->text.len)
-	                                                             : id;
+	return first->is_placeholder ? id : str_without_prefix(id, first->text);
 }
 
 bool number_is_listed(const struct mapping *mapping, enum number_list name,

@@ -45,12 +45,9 @@ struct str word_key(struct str text, char buffer[SHEET_NAME_BYTES])
 unsigned word_rank(const char *list, struct str text)
 {
 	char buffer[SHEET_NAME_BYTES];
-	struct str key = word_key(text, buffer), rest = word_list(list);
+	struct str key = word_key(text, buffer);
 
-	for (unsigned rank = 1; key.len && rest.len; rank++)
-		if (str_eq(str_split(&rest, '|'), key))
-			return rank;
-	return 0;
+	return key.len ? (unsigned)(str_word_index(word_list(list), '|', key) + 1) : 0;
 }
 
 /* A word starts at a change between digits and letters, and at a capital as in "netVATAmount". */

@@ -113,13 +113,10 @@ bool diff_same_day(const struct diff *diff, int64_t a_ms, int64_t b_ms)
 void diff_require_day(const struct diff *diff, const struct row *row, enum import_field field,
                       int64_t stored_ms)
 {
-	if (row_maps(row, field) && !diff_same_day(diff, row_time_ms(row, field), stored_ms)) {
-		struct period_name day =
-			period_of(PERIOD_DAY, zone_day(diff->context->zone, stored_ms));
-
+	if (row_maps(row, field) && !diff_same_day(diff, row_time_ms(row, field), stored_ms))
 		row_error(row, field, "%.*s is stored with the date %s, which cannot be changed",
-		          STR_ARG(diff->record->id), day.text);
-	}
+		          STR_ARG(diff->record->id),
+		          period_of(PERIOD_DAY, zone_day(diff->context->zone, stored_ms)).text);
 }
 
 struct comparison comparison_of(struct baseline *baseline)

@@ -72,20 +72,22 @@ static void copy_reported(struct account *a, const struct order_cash *cash, bool
 	}
 }
 
-static void copy_stored(struct account *a)
+struct account account_open(struct diff *diff, const struct order *stored)
 {
-	const struct order_cash *cash = a->stored->internal.cash;
+	const struct order_cash *cash = stored->internal.cash;
+	struct account a = { .diff = diff, .stored = stored };
 
-	copy_reported(a, cash, false);
-	FOR_EACH (const struct order_payment, p, a->stored->payments) {
+	copy_reported(&a, cash, false);
+	FOR_EACH (const struct order_payment, p, stored->payments) {
 		if (!cash || transfer_id_is_level(p->payment_id))
-			add_stored(a, &a->payments, p->payment_id, p->amount_minor, p->time_ms);
-		for (unsigned k = 0; !cash && k < a->stored->refunds.count; k++)
-			if (str_eq(a->stored->refunds.items[k].payment_id, p->payment_id))
-				add_refund(a, &a->stored->refunds.items[k]);
+			add_stored(&a, &a.payments, p->payment_id, p->amount_minor, p->time_ms);
+		for (unsigned k = 0; !cash && k < stored->refunds.count; k++)
+			if (str_eq(stored->refunds.items[k].payment_id, p->payment_id))
+				add_refund(&a, &stored->refunds.items[k]);
 	}
-	copy_reported(a, cash, true);
-	a->overlap_minor = transfers_sum(a->payments, NULL) - a->stored->collected_minor;
+	copy_reported(&a, cash, true);
+	a.overlap_minor = transfers_sum(a.payments, NULL) - stored->collected_minor;
+	return a;
 }
 
 int64_t transfers_sum(const struct transfer *list, const struct transfer *payment)
@@ -96,14 +98,6 @@ int64_t transfers_sum(const struct transfer *list, const struct transfer *paymen
 		if (!payment || list->payment == payment)
 			total_minor += list->amount_minor;
 	return total_minor;
-}
-
-struct account account_open(struct diff *diff, const struct order *stored)
-{
-	struct account account = { .diff = diff, .stored = stored };
-
-	copy_stored(&account);
-	return account;
 }
 
 void account_add_held(struct account *a, bool refunds)
@@ -273,13 +267,11 @@ static void diff_refund(const struct account *a, const struct transfer *t)
 	const struct order_refund *stored = t->stored_refund;
 
 	refund.has_still_owed = refund.still_owed = stored && stored->still_owed;
-	for (unsigned i = 0; stored && i < stored->lines.count; i++) {
-		const struct order_returned *line = &stored->lines.items[i];
-
-		ARENA_ROOM(a->diff->context->batch, refund.lines.items, i, refund.lines.room);
-		refund.lines.items[refund.lines.count++] =
-			(struct payment_refunded_line){ line->product_id, line->quantity_milli };
-	}
+	if (stored)
+		FOR_EACH (const struct order_returned, line, stored->lines)
+			LIST_APPEND(a->diff->context->batch, refund.lines,
+			            (struct payment_refunded_line){ line->product_id,
+			                                            line->quantity_milli });
 	diff_add_event(a->diff, t->row ? t->row : t->payment->row, t->time_field, t->at_ms,
 	               &payment_refunded_type, &refund);
 }

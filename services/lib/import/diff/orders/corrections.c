@@ -66,8 +66,7 @@ static int64_t correction_time_ms(const struct diff *diff, const struct order *s
 	int64_t at_ms = diff->context->now_ms;
 
 	for (unsigned i = 0; i < stored->internal.amendments.count; i++)
-		if (stored->internal.amendments.items[i].time_ms >= at_ms)
-			at_ms = stored->internal.amendments.items[i].time_ms + 1;
+		at_ms = MAX(at_ms, stored->internal.amendments.items[i].time_ms + 1);
 	return at_ms;
 }
 

@@ -14,6 +14,14 @@
 
 /* ---- orders ---- */
 
+static bool replaces_fact(const struct diff *diff, enum order_fact fact,
+                          const struct order_facts *stored, const struct order_facts *wanted)
+{
+	uint64_t digest = fact_digest(fact, stored, diff->context->zone);
+
+	return digest && digest != fact_digest(fact, wanted, diff->context->zone);
+}
+
 /* Returns the fact that suggests that the files describe another sale, or else ORDER_FACTS. A file
  * without dates cannot create orders, so it always refers to the stored ones. */
 static enum order_fact find_clash(const struct diff *diff, const struct row *header,
@@ -34,12 +42,10 @@ static enum order_fact find_clash(const struct diff *diff, const struct row *hea
 		return ORDER_FACTS;
 	for (size_t i = 0; i < ARRAY_LENGTH(identifying); i++) {
 		enum order_fact fact = identifying[i];
-		uint64_t digest = fact_digest(fact, stored, diff->context->zone);
 
 		if (!(history->sent & FACT_BIT(fact)) &&
-		    (fact == FACT_PRICE
-		             ? stored->order.amount_minor != wanted->order.amount_minor
-		             : digest && digest != fact_digest(fact, wanted, diff->context->zone)))
+		    (fact == FACT_PRICE ? stored->order.amount_minor != wanted->order.amount_minor
+		                        : replaces_fact(diff, fact, stored, wanted)))
 			return fact;
 	}
 	return ORDER_FACTS;
@@ -62,14 +68,6 @@ static bool merge_clash(struct diff *diff, const struct row *header, enum order_
 		          "pass --conflicts keep or --conflicts overwrite",
 		          change.source, STR_ARG(change.field), STR_ARG(change.before));
 	return merge_conflict(diff, header, change);
-}
-
-static bool replaces_fact(const struct diff *diff, enum order_fact fact,
-                          const struct order_facts *stored, const struct order_facts *wanted)
-{
-	uint64_t digest = fact_digest(fact, stored, diff->context->zone);
-
-	return digest && digest != fact_digest(fact, wanted, diff->context->zone);
 }
 
 static bool resembles_another_sale(const struct diff *diff, const struct order_facts *stored,

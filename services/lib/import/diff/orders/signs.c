@@ -32,13 +32,12 @@ static int return_sign(const struct diff *diff, const struct file_line *item)
  * only in the sign of the amount. */
 static void restore_reversed_discounts(const struct diff *diff, struct file_lines *lines)
 {
-	const struct file_line *end = lines->items + lines->count;
 	const struct row *first = lines->items[0].row;
 	int64_t written_minor = 0;
 
-	for (const struct file_line *item = lines->items; item < end; item++)
+	FOR_EACH (const struct file_line, item, *lines)
 		written_minor -= return_sign(diff, item) * item->line.line_amount_minor;
-	for (struct file_line *item = lines->items; item < end; item++) {
+	FOR_EACH (struct file_line, item, *lines) {
 		if (return_sign(diff, item) != (written_minor > 0 ? -1 : 1))
 			continue;
 		item->line.line_amount_minor *= -1;

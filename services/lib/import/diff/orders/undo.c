@@ -106,12 +106,9 @@ static const struct order_refund *stored_refund_of(const struct payment_refunded
 	struct order_refund *refund = arena_zalloc(arena, sizeof(*refund));
 
 	refund->still_owed = event->still_owed;
-	for (unsigned i = 0; i < event->lines.count; i++) {
-		ARENA_ROOM(arena, refund->lines.items, i, refund->lines.room);
-		refund->lines.items[refund->lines.count++] =
-			(struct order_returned){ event->lines.items[i].product_id,
-			                         event->lines.items[i].quantity_milli };
-	}
+	FOR_EACH (const struct payment_refunded_line, line, event->lines)
+		LIST_APPEND(arena, refund->lines,
+		            (struct order_returned){ line->product_id, line->quantity_milli });
 	return refund;
 }
 
@@ -203,10 +200,9 @@ static void undo_creation(struct diff *diff, const struct order *stored)
 		            "voided orders keep their contract, delivery and follow-up dates, "
 		            "which apply again if a later import restores the orders");
 	diff_void(diff, NULL, stored);
-	for (unsigned i = 0; i < stored->credits.count; i++)
-		diff_credit(
-			diff, NULL, stored,
-			(struct order_credited){ .credit_id = stored->credits.items[i].credit_id });
+	FOR_EACH (const struct order_credit, credit, stored->credits)
+		diff_credit(diff, NULL, stored,
+		            (struct order_credited){ .credit_id = credit->credit_id });
 	for (struct transfer *payment = account.payments; payment; payment = payment->next)
 		payment->amount_minor = 0;
 	account.refunds = NULL;

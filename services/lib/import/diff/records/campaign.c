@@ -129,9 +129,8 @@ static void read_budget(const struct diff *diff, const struct row *row,
 	for (unsigned i = 0; i < source->rows.header.count; i++)
 		is_stated |= word_occurs("budget", source->rows.header.cells[i].text);
 	if (is_stated && !is_read)
-		findings_warning(diff->context->findings, source->name,
-		                 "the budget is ignored: add a format column with the value 7, or "
-		                 "map budget in a mapping with \"format = 7\"");
+		FILE_WARN(row, "the budget is ignored: add a format column with the value 7, or "
+		               "map budget in a mapping with \"format = 7\"");
 	if (budget_minor == draft->budget_minor)
 		return;
 	if (!diff_has_logic(diff, CAMPAIGNS_BUDGETS))
@@ -143,10 +142,10 @@ static void read_budget(const struct diff *diff, const struct row *row,
 		row_error(row, FLD_BUDGET,
 		          "a budget must be a positive amount in the company's currency");
 	if (diff->exists && !list_matches(STR("draft|rejected"), campaign->status, false)) {
-		findings_warning(diff->context->findings, source->name,
-		                 "the budget of campaign %.*s is unchanged, because it has been "
-		                 "submitted: publish a spend target for the campaign instead",
-		                 STR_ARG(draft->campaign_id));
+		FILE_WARN(row,
+		          "the budget of campaign %.*s is unchanged, because it has been "
+		          "submitted: publish a spend target for the campaign instead",
+		          STR_ARG(draft->campaign_id));
 		return;
 	}
 	draft->budget_minor = budget_minor;

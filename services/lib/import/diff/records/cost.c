@@ -6,6 +6,7 @@
  * chain: c-1~2 reverses c-1, c-1~3 is the new cost, and so on. A chain of even length adds up to 0.
  * A version ends the chain, so any links after it are obsolete.
  */
+#include "services/campaigns/campaigns.h"
 #include "services/lib/import/diff/records/record_merge.h"
 #include "services/lib/import/diff/records/records.h"
 #include "services/lib/import/model/revision.h"
@@ -293,26 +294,9 @@ static bool apply(struct import_context *context, void *state, const struct even
 		return false;
 	chain->length = revision;
 	chain->as_of_ms = booked->as_of_ms;
-	chain->last = (struct cost){
-		.day = booked->has_day ? booked->day : zone_day(context->zone, event->time_ms),
-		.amount_minor = booked->amount_minor,
-		.currency = booked->currency,
-		.kind = booked->kind,
-		.campaign_id = booked->campaign_id,
-		.channel_id = booked->channel_id,
-		.partner_id = booked->partner_id,
-		.project_id = booked->project_id,
-		.unit_id = booked->unit_id,
-		.has_impressions = booked->has_impressions,
-		.impressions = booked->impressions,
-		.has_clicks = booked->has_clicks,
-		.clicks = booked->clicks,
-		.has_signups = booked->has_signups,
-		.signups = booked->signups,
-		.has_coupons_issued = booked->has_coupons_issued,
-		.coupons_issued = booked->coupons_issued,
-		.coupon_id = booked->coupon_id,
-	};
+	chain->last = cost_of_event(event, &context->reference);
+	if (!booked->has_day) /* An import counts all days in the company's current time zone. */
+		chain->last.day = zone_day(context->zone, event->time_ms);
 	return true;
 }
 

@@ -16,7 +16,6 @@
 #define SCAN_BATCH_KEYS 256
 #define PPM_PLACES 6
 #define CERTAIN_PPM 1000000
-#define MAX_REMOVED_FIELDS 4
 
 struct stored_deal {
 	struct str customer_key;
@@ -268,13 +267,10 @@ static struct prospect_opportunity read_deal(const struct diff *diff, const stru
 }
 
 /* Adds the segment and forecast to the amendment if they changed, and returns whether they did. */
-static bool amend_forecast(struct opportunity_amended *amended,
-                           struct str removed[MAX_REMOVED_FIELDS],
+static bool amend_forecast(struct opportunity_amended *amended, struct arena *arena,
                            const struct prospect_opportunity *deal,
                            const struct prospect_opportunity *stored)
 {
-	uint32_t count = 0;
-
 	if (str_eq(deal->segment_id, stored->segment_id) && str_eq(deal->stage, stored->stage) &&
 	    deal->has_probability_ppm == stored->has_probability_ppm &&
 	    deal->probability_ppm == stored->probability_ppm &&
@@ -287,14 +283,13 @@ static bool amend_forecast(struct opportunity_amended *amended,
 	amended->has_expected_close_day = deal->has_expected_close_day;
 	amended->expected_close_day = deal->expected_close_day;
 	if (stored->segment_id.ptr && !deal->segment_id.ptr)
-		removed[count++] = STR("segment_id");
+		LIST_APPEND(arena, amended->removed, STR("segment_id"));
 	if (stored->stage.ptr && !deal->stage.ptr)
-		removed[count++] = STR("stage");
+		LIST_APPEND(arena, amended->removed, STR("stage"));
 	if (stored->has_probability_ppm && !deal->has_probability_ppm)
-		removed[count++] = STR("probability_ppm");
+		LIST_APPEND(arena, amended->removed, STR("probability_ppm"));
 	if (stored->has_expected_close_day && !deal->has_expected_close_day)
-		removed[count++] = STR("expected_close");
-	amended->removed = (struct str_list){ .items = count ? removed : NULL, .count = count };
+		LIST_APPEND(arena, amended->removed, STR("expected_close"));
 	return true;
 }
 
@@ -327,7 +322,7 @@ static void diff_changes(struct diff *diff, const struct row *row, struct str cu
 	                    deal->deleted == stored->deleted &&
 	                    diff_same_day(diff, deal_closed_ms(deal), deal_closed_ms(stored));
 	int64_t now_ms = diff->context->now_ms;
-	struct str id = diff->record->id, removed[MAX_REMOVED_FIELDS];
+	struct str id = diff->record->id;
 	struct opportunity_amended amended = {
 		.customer_key = customer_key,
 		.opportunity_id = id,
@@ -344,15 +339,14 @@ static void diff_changes(struct diff *diff, const struct row *row, struct str cu
 	if (amended.has_won_amount_minor && !str_eq(amended.currency, deal->won_original.currency))
 		amended.has_won_amount_minor = same_outcome = false;
 	/* Stored events can be dated up to a day ahead, and would supersede these corrections. */
-	if (now_ms < deal_changed_ms(stored))
-		now_ms = deal_changed_ms(stored);
-	if (now_ms < deal_closed_ms(stored))
-		now_ms = deal_closed_ms(stored);
+	now_ms = MAX(now_ms, deal_changed_ms(stored));
+	now_ms = MAX(now_ms, deal_closed_ms(stored));
 	if (!same_outcome && !str_eq_c(stored->state, "open"))
 		diff_add_event(diff, row, FLD_STAGE, now_ms, &opportunity_reopened_type,
 		               &(struct opportunity_reopened){ customer_key, id });
-	if (amend_forecast(&amended, removed, deal, stored) || amended.has_amount_minor ||
-	    amended.has_won_amount_minor || !str_eq(deal->payee_id, stored->payee_id))
+	if (amend_forecast(&amended, diff->context->batch, deal, stored) ||
+	    amended.has_amount_minor || amended.has_won_amount_minor ||
+	    !str_eq(deal->payee_id, stored->payee_id))
 		diff_add_event(diff, row, FLD_TIME, now_ms, &opportunity_amended_type, &amended);
 	if (!same_outcome && won)
 		diff_add_event(diff, row, FLD_CLOSED_AT, deal->won_ms, &opportunity_won_type,

@@ -38,7 +38,7 @@ struct rc leads_load(struct comparison *comparison, struct diff *diffs, unsigned
 {
 	static const struct prospect_lead none;
 	struct arena *arena = comparison->context->batch;
-	struct query query = query_on(comparison->context->session->reader, arena);
+	struct query query = import_query(comparison->context);
 	const struct stored_item **items = arena_alloc(arena, count * sizeof(void *));
 	struct str *ids = arena_alloc(arena, count * sizeof(*ids));
 

@@ -77,7 +77,7 @@ struct rc visits_load(struct comparison *comparison, struct diff *diffs, unsigne
 {
 	struct arena *arena = comparison->context->batch;
 	struct visit_search *searches = arena_zalloc(arena, count * sizeof(*searches));
-	struct query query = query_on(comparison->context->session->reader, arena);
+	struct query query = import_query(comparison->context);
 
 	for (unsigned i = 0; i < count; i++) {
 		struct visit_registered *terms = &searches[i].latest.terms;
