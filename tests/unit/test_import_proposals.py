@@ -220,6 +220,12 @@ def tax_is_checked_under_other_headings(im):
         must(pay_change(net) == pay_change(gross) == {"Bo": 20}, columns)
 
 
+def a_campaign_list_may_be_empty(im):
+    result = im.run(None, data="Campaign,Start Date,End Date,Channels\n", status=None)
+    must("[campaigns]" in result["proposed_mapping"] and "no rows to import" in result["stderr"],
+         f"{result}")
+
+
 if __name__ == "__main__":
     sys.exit(run_offline((
         ordinary_files_need_no_help,
@@ -235,4 +241,5 @@ if __name__ == "__main__":
         credit_letters_follow_a_prefix,
         a_net_amount_is_not_the_tax,
         tax_is_checked_under_other_headings,
+        a_campaign_list_may_be_empty,
     )))

@@ -160,8 +160,9 @@ static bool is_cost_list(const struct draft *d)
 
 static bool declares_budgets(const struct draft *d)
 {
-	int64_t format =
-		profile_micros(&d->profile, 0, draft_column_of(d, STR("format"))) / 1000000;
+	const struct profile *p = &d->profile;
+	unsigned column = draft_column_of(d, STR("format"));
+	int64_t format = p->sample_count ? profile_micros(p, 0, column) / 1000000 : 0;
 
 	return format >= MAPPING_FORMAT_BUDGETS && format <= MAPPING_FORMAT;
 }
