@@ -108,6 +108,8 @@ def check_files(stage, place):
             "solo,commission_payable,c,2026-04-10,CNY,0.00,2.00"])
     must_mention(tallyctl(place, "payroll", "run", "typo", "--journal", check=False).stderr,
                  "no pay run typo")
+    both = tallyctl(place, "payroll", "run", "c", "--journal", "--partners", check=False)
+    must_mention(both.stderr, "separate exports")
     lines("run", "c", "--xlsx", str(stage.folder / "run.xlsx"))
     expect(workbook.read(stage.folder / "run.xlsx")["Tallyworks"][1][-1], 25)
     must(lines("2026-04")[0].endswith("settled,carried,draw,advanced"), "the columns have moved")

@@ -105,6 +105,8 @@ struct rc command_payroll_run(struct invocation *invocation)
 	if (request.preview && (request.confirmed_digest.ptr || path || request.export_only))
 		return rc_fail(RC_USAGE,
 		               "--dry-run cannot be combined with --confirm or an export");
+	if (invocation_has(invocation, "--partners") && invocation_has(invocation, "--journal"))
+		return rc_fail(RC_USAGE, "--partners and --journal are separate exports: use one");
 	if (invocation->json && request.export_only && !path)
 		return rc_fail(RC_USAGE,
 		               "--json lists all advances: omit --partners and --journal");
