@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/tallyctl/statement/window_text.h"
 
-#include <inttypes.h>
-
 #include "services/commissions/component.h"
 #include "services/lib/pay/explanation/explanation.h"
 #include "services/lib/pay/statement.h"
@@ -10,13 +8,7 @@
 
 static struct str total_text(const struct window_format *w, const struct part *part, int64_t total)
 {
-	struct arena *arena = w->arena;
-
-	if (component_counts_money(part->component))
-		return amount_text(arena, total, w->currency);
-	return total % PIECE == 0 ? arena_printf(arena, "%" PRId64, total / PIECE)
-	                          : arena_printf(arena, "%" PRId64 ".%06" PRId64, total / PIECE,
-	                                         total % PIECE);
+	return counted_text(w->arena, !component_counts_money(part->component), total, w->currency);
 }
 
 static void put_rate(const struct window_format *w, const struct totals_window *window,
