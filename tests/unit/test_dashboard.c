@@ -276,9 +276,9 @@ static struct commission_line line_of(const char *payee, const char *text)
 static struct order_payment payment_at(yyjson_val *events, size_t index)
 {
 	yyjson_val *event = yyjson_arr_get(events, index);
-	struct order_payment payment = { .payment_id = document_text(event, "payment_id") };
+	struct order_payment payment = { .payment_id = json_text_at(event, "payment_id") };
 
-	assert_true(timestamp_parse(document_text(event, "time"), &payment.time_ms));
+	assert_true(timestamp_parse(json_text_at(event, "time"), &payment.time_ms));
 	return payment;
 }
 

@@ -8,6 +8,8 @@
 #include <yyjson.h>
 
 #include "common/domain/money.h"
+#include "services/lib/pay/explanation/explanation.h"
+#include "services/lib/table/json_text.h"
 #include "services/workers.h"
 #include "tests/unit/with_arena.h"
 
@@ -35,6 +37,25 @@ static void amounts_have_the_decimals_of_their_currency(void **state)
 	is(amount_text(&arena, 1234, STR("KWD")), "1.234");
 	is(amount_text(&arena, INT64_MAX, STR("CNY")), "92,233,720,368,547,758.07");
 	is(amount_text(&arena, INT64_MIN, STR("CNY")), "-92,233,720,368,547,758.08");
+}
+
+static void negative_quantities_have_one_sign(void **state)
+{
+	(void)state;
+	is(counted_text(&arena, true, -1500000, STR("CNY")), "-1.500000");
+	is(counted_text(&arena, true, -2000000, STR("CNY")), "-2");
+}
+
+static void only_json_strings_have_text(void **state)
+{
+	yyjson_val *root =
+		yyjson_doc_get_root(json_parse(STR("{\"a\":[1,2],\"b\":\"x\"}"), &arena));
+
+	(void)state;
+	is(json_text_at(root, "b"), "x");
+	assert_int_equal(json_text_at(root, "a").len, 0);
+	assert_int_equal(json_text_of(root).len, 0);
+	assert_null(json_text_at(root, "c").ptr);
 }
 
 static void rates_are_percents(void **state)
@@ -282,6 +303,8 @@ static void list_items_are_matched_by_id(void **state)
 
 static const struct CMUnitTest tests[] = {
 	WITH_ARENA(amounts_have_the_decimals_of_their_currency),
+	WITH_ARENA(negative_quantities_have_one_sign),
+	WITH_ARENA(only_json_strings_have_text),
 	WITH_ARENA(rates_are_percents),
 	WITH_ARENA(a_payment_is_explained_in_numbers),
 	WITH_ARENA(a_refund_is_explained_in_numbers),

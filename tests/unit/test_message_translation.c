@@ -109,8 +109,8 @@ static void check_step(yyjson_val *step)
 
 	buf_init(&json, &op.arena);
 	document_put(content, &(struct json){ .out = &json });
-	response = upload(document_text(step, "file").ptr,
-	                  yyjson_is_str(content) ? document_string(content) : buf_str(&json));
+	response = upload(json_text_at(step, "file").ptr,
+	                  yyjson_is_str(content) ? json_text_of(content) : buf_str(&json));
 	buf_init(&actual, &op.arena);
 	document_put(response, &(struct json){ .out = &actual });
 	yyjson_obj_foreach(yyjson_obj_get(step, "expect"), i, count, pointer, expected)

@@ -15,17 +15,6 @@ yyjson_val *document_parse(struct str text, struct arena *arena)
 		yyjson_read_opts(bytes, text.len, YYJSON_READ_NOFLAG, &pool, NULL));
 }
 
-struct str document_string(yyjson_val *value)
-{
-	return yyjson_is_str(value) ? str_of(yyjson_get_str(value), yyjson_get_len(value))
-	                            : str_of(NULL, 0);
-}
-
-struct str document_text(yyjson_val *object, const char *name)
-{
-	return document_string(yyjson_obj_get(object, name));
-}
-
 void document_put(yyjson_val *value, struct json *j)
 {
 	size_t len;

@@ -9,13 +9,10 @@
 #include <yyjson.h>
 
 #include "common/base/arena.h"
-#include "common/host/json.h"
+#include "services/lib/table/json_text.h"
 
 /* Parses into the arena. Returns NULL if the text is absent or is not JSON. */
 yyjson_val *document_parse(struct str text, struct arena *);
-/* Both borrow from the document, and return an absent text for anything but a string. */
-struct str document_string(yyjson_val *);
-struct str document_text(yyjson_val *object, const char *name);
 /* Writes the value unchanged. */
 void document_put(yyjson_val *, struct json *);
 

@@ -81,8 +81,8 @@ static void add_points(struct table_export *e)
 		yyjson_obj_iter members = yyjson_obj_iter_with(row);
 
 		for (yyjson_val *key; (key = yyjson_obj_iter_next(&members)) != NULL;)
-			if (str_starts(document_string(key), STR("points_")))
-				add_column(e, (struct column){ .name = document_string(key) });
+			if (str_starts(json_text_of(key), STR("points_")))
+				add_column(e, (struct column){ .name = json_text_of(key) });
 	}
 }
 
@@ -147,7 +147,7 @@ static enum workbook_kind number_kind(const struct table_export *e, yyjson_val *
 	if (str_eq_c(column->unit, "measure")) {
 		if (yyjson_is_true(yyjson_obj_get(row, "ratio")))
 			return WORKBOOK_PERCENT;
-		name = document_text(yyjson_obj_get(row, "measure") ? row : e->response, "measure");
+		name = json_text_at(yyjson_obj_get(row, "measure") ? row : e->response, "measure");
 	} else if (column->unit.ptr) {
 		return str_eq_c(column->unit, "money") ? WORKBOOK_AMOUNT : WORKBOOK_INTEGER;
 	} else if (str_ends(name, STR("_ppm"))) {
@@ -183,7 +183,7 @@ static struct export_cell read_cell(const struct table_export *e, yyjson_val *ro
 {
 	yyjson_val *object = object_of(e, row, column);
 	yyjson_val *value = yyjson_obj_getn(object, column->name.ptr, column->name.len);
-	struct export_cell cell = { WORKBOOK_TEXT, yyjson_get_sint(value), document_string(value) };
+	struct export_cell cell = { WORKBOOK_TEXT, yyjson_get_sint(value), json_text_of(value) };
 	/* A workbook stores dates as numbers, so that a spreadsheet can sort and filter them. */
 	bool is_date = e->xlsx && cell.text.ptr && str_eq_c(column->unit, "date");
 	int32_t day;
@@ -233,7 +233,7 @@ static struct rc write_file(const struct table_export *e, struct buf *out)
 	struct table_writer w = {
 		.out = out, .arena = e->arena, .columns = columns, .column_count = e->count
 	};
-	unsigned decimals = currency_decimals(document_text(e->response, "currency"));
+	unsigned decimals = currency_decimals(json_text_at(e->response, "currency"));
 	yyjson_val *row;
 	size_t i, count;
 

@@ -114,7 +114,7 @@ static struct rc read_names(struct catalog *catalog, struct query *q,
 	for (unsigned i = 0; i < count; i++) {
 		struct catalog_entry *entry =
 			id_map_find(&catalog->kinds[CAMPAIGNS].entries, campaigns[i].id);
-		struct str name = document_text(document_parse(*documents[i], q->arena), "name");
+		struct str name = json_text_at(document_parse(*documents[i], q->arena), "name");
 
 		if (entry && !str_eq(entry->name, name))
 			entry->name = arena_str(&catalog->memory, name);

@@ -60,7 +60,7 @@ void rejections_record(struct rejections *all, struct str token_name, struct str
 {
 	yyjson_val *problem = document_parse(problem_json, scratch);
 	struct str name = token_name.ptr ? token_name : STR("(unknown)");
-	struct str reason = document_text(problem, "code");
+	struct str reason = json_text_at(problem, "code");
 	int64_t now_ms = system_now_ms();
 	struct counter *counter;
 
@@ -71,7 +71,7 @@ void rejections_record(struct rejections *all, struct str token_name, struct str
 		counter->next_log_ms = now_ms + LOG_INTERVAL_MS;
 		log_warn("intake_rejected", LOG_STR("token_name", name), LOG_STR("reason", reason),
 		         LOG_INT("total", counter->value.count),
-		         LOG_STR("error", document_text(problem, "detail")), LOG_END);
+		         LOG_STR("error", json_text_at(problem, "detail")), LOG_END);
 	}
 	pthread_mutex_unlock(&all->lock);
 }

@@ -49,7 +49,7 @@ static struct rc change_login(struct operation *op, struct users_editor *editor,
                               const struct login_change *change)
 {
 	const struct user *user = users_find(&editor->users, change->login);
-	struct str role = document_text(op->body, "role");
+	struct str role = json_text_at(op->body, "role");
 	struct str description =
 		arena_printf(&op->arena, "Login %.*s of %s: %s -> %s", STR_ARG(change->login),
 	                     change->payee_id.ptr, role_of(user), role.ptr);
@@ -64,7 +64,7 @@ static struct rc change_login(struct operation *op, struct users_editor *editor,
 		               "this login belongs to somebody else: remove it there first");
 	digest_add(&digest, description);
 	if (changed && yyjson_is_false(yyjson_obj_get(op->body, "dry_run"))) {
-		TRY(digest_check(document_text(op->body, "digest"), digest));
+		TRY(digest_check(json_text_at(op->body, "digest"), digest));
 		audit_describe(op->session.audit, "login", change->payee_id, "%s", description.ptr);
 		TRY(audit_start(op->session.audit));
 		TRY(users_editor_write(editor, change));

@@ -13,7 +13,7 @@ static struct rc read_value(const struct body_member *member, yyjson_val *value)
 	yyjson_type type = member->text   ? YYJSON_TYPE_STR
 	                   : member->flag ? YYJSON_TYPE_BOOL
 	                                  : member->type;
-	struct str text = document_string(value);
+	struct str text = json_text_of(value);
 
 	if (yyjson_get_type(value) != type)
 		return rc_fail(RC_USAGE, "%s must be %s", member->name,
@@ -62,7 +62,7 @@ static bool is_dry_run(yyjson_val *object)
 struct rc body_read_confirmed(yyjson_val *object, const struct body_member *members)
 {
 	TRY(body_read(object, members));
-	if (!is_dry_run(object) && !document_text(object, "digest").ptr)
+	if (!is_dry_run(object) && !json_text_at(object, "digest").ptr)
 		return rc_fail(RC_USAGE, "digest is required: request a dry run first");
 	return OK;
 }

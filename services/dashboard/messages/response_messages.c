@@ -72,7 +72,7 @@ static void put_message(struct collector *c, struct str text)
 
 static void collect(struct collector *c, yyjson_val *value)
 {
-	struct str text = document_string(value), field = document_text(value, "field");
+	struct str text = json_text_of(value), field = json_text_at(value, "field");
 	yyjson_val *key, *item;
 	size_t i, count;
 

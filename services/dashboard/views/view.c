@@ -194,9 +194,9 @@ void view_put_members_except(struct view *v, yyjson_val *object, const char *hid
 
 	yyjson_obj_foreach(object, i, count, name, value)
 	{
-		if (yyjson_equals_str(name, "_") || word_list_has(hidden, document_string(name)))
+		if (yyjson_equals_str(name, "_") || word_list_has(hidden, json_text_of(name)))
 			continue;
-		view_name(v, document_string(name));
+		view_name(v, json_text_of(name));
 		document_put(value, &v->json);
 	}
 }

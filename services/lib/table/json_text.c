@@ -53,15 +53,18 @@ struct str json_raw(yyjson_val *value, struct arena *arena)
 
 struct str json_plain(yyjson_val *value, struct arena *arena)
 {
-	return yyjson_is_str(value) ? str_of(yyjson_get_str(value), yyjson_get_len(value))
-	                            : json_raw(value, arena);
+	return yyjson_is_str(value) ? json_text_of(value) : json_raw(value, arena);
+}
+
+/* The type must be checked, because arrays and objects have a length too. */
+struct str json_text_of(yyjson_val *value)
+{
+	return str_of(yyjson_get_str(value), yyjson_is_str(value) ? yyjson_get_len(value) : 0);
 }
 
 struct str json_text_at(yyjson_val *object, const char *name)
 {
-	yyjson_val *value = yyjson_obj_get(object, name);
-
-	return str_of(yyjson_get_str(value), yyjson_get_len(value));
+	return json_text_of(yyjson_obj_get(object, name));
 }
 
 struct str record_to_json(const struct record_type *type, const void *record, struct arena *arena)

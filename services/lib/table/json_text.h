@@ -22,7 +22,8 @@ struct json_syntax_error {
 	const char *message;
 };
 bool json_find_error(struct str text, struct json_syntax_error *out);
-/* Returns a string member of the object, or an absent string. */
+/* Both borrow from the document, and return an absent string for any other type of value. */
+struct str json_text_of(yyjson_val *);
 struct str json_text_at(yyjson_val *object, const char *name);
 
 /* Returns the record as a JSON document. */

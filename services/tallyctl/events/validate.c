@@ -34,8 +34,7 @@ static void find_unknown(struct validating *v, const struct record_type *type, y
 		v, type, value, arena_printf(&v->memory, "%.*s/%zu", STR_ARG(path), index));
 	yyjson_obj_foreach(json, index, count, key, value)
 	{
-		struct spelling name =
-			spelling_of(str_of(yyjson_get_str(key), yyjson_get_len(key)));
+		struct spelling name = spelling_of(json_text_of(key));
 		struct str pointer =
 			arena_join(&v->memory, (struct str[]){ path, STR("/"), name.word }, 3);
 		const struct field *field = record_field(type, name.word);

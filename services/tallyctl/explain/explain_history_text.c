@@ -10,15 +10,10 @@
 
 /* ---- what changed -------------------------------------------------------- */
 
-static struct str name_of(yyjson_val *key)
-{
-	return str_of(yyjson_get_str(key), yyjson_get_len(key));
-}
-
 /* Hides private fields, and fields that only repeat the entity's key, such as an alert's name. */
 static bool is_displayed(yyjson_val *object, yyjson_val *key)
 {
-	struct str field = name_of(key);
+	struct str field = json_text_of(key);
 	bool in_key = yyjson_obj_get(object, "alert_key") &&
 	              (str_eq_c(field, "alert_key") || str_eq_c(field, "name") ||
 	               str_eq_c(field, "labels"));
@@ -100,12 +95,12 @@ static void compare_objects(struct history_record *r, struct str subject, yyjson
 		yyjson_val *was = yyjson_obj_getn(before, yyjson_get_str(key), yyjson_get_len(key));
 
 		if (is_displayed(after, key))
-			compare_values(r, subject, name_of(key), was, value, arena);
+			compare_values(r, subject, json_text_of(key), was, value, arena);
 	}
 	FOR_EACH_MEMBER (key, value, before)
 		if (is_displayed(before, key) &&
 		    !yyjson_obj_getn(after, yyjson_get_str(key), yyjson_get_len(key)))
-			compare_values(r, subject, name_of(key), value, NULL, arena);
+			compare_values(r, subject, json_text_of(key), value, NULL, arena);
 }
 
 void history_compare(struct history_record *r, struct str before, struct str after,
@@ -421,9 +416,9 @@ static void object_text(const struct history *h, yyjson_val *object, struct aren
 	buf_printf(out, "  %.*s", STR_ARG(id));
 	FOR_EACH_MEMBER (key, value, object)
 		if (index++ > 0 && is_displayed(object, key) && !is_list_of_objects(value) &&
-		    (h->subject.ptr || str_eq_c(name_of(key), "state") ||
+		    (h->subject.ptr || str_eq_c(json_text_of(key), "state") ||
 		     !yyjson_obj_get(object, "state")))
-			buf_printf(out, "  %.*s %.*s", STR_ARG(name_of(key)),
+			buf_printf(out, "  %.*s %.*s", STR_ARG(json_text_of(key)),
 			           STR_ARG(json_plain(value, arena)));
 	buf_put_char(out, '\n');
 }
@@ -439,7 +434,7 @@ static void document_text(const struct history *h, struct arena *arena, struct b
 			FOR_EACH_ELEMENT (item, value)
 				object_text(h, item, arena, out);
 		} else if (!h->subject.ptr) {
-			buf_printf(out, "  %.*s %.*s\n", STR_ARG(name_of(key)),
+			buf_printf(out, "  %.*s %.*s\n", STR_ARG(json_text_of(key)),
 			           STR_ARG(json_plain(value, arena)));
 		}
 	}

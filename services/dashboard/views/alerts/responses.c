@@ -31,8 +31,8 @@ static bool has_only_known_members(yyjson_val *object)
 static bool parse_response(yyjson_val *object, struct arena *arena, struct response *out,
                            struct problem *problem)
 {
-	struct str type = document_text(object, "type");
-	struct str until = document_text(object, "until");
+	struct str type = json_text_at(object, "type");
+	struct str until = json_text_at(object, "until");
 
 	if (!yyjson_is_obj(object))
 		return problem_invalid(problem, arena, "the body must be a JSON object");
@@ -45,8 +45,8 @@ static bool parse_response(yyjson_val *object, struct arena *arena, struct respo
 	if (!out->silences && !str_eq(type, STR(ACKNOWLEDGED)))
 		return problem_invalid(problem, arena, "type: " ACKNOWLEDGED " or " SILENCED);
 	if (!out->by.ptr)
-		out->by = document_text(object, "by");
-	else if (yyjson_obj_get(object, "by") && !str_eq(out->by, document_text(object, "by")))
+		out->by = json_text_at(object, "by");
+	else if (yyjson_obj_get(object, "by") && !str_eq(out->by, json_text_at(object, "by")))
 		return problem_invalid(
 			problem, arena,
 			"by: omit it, because a signed-in user's own ID is recorded");
@@ -75,7 +75,7 @@ static unsigned parse_alert_keys(yyjson_val *object, struct arena *arena, struct
 	for (size_t i = 0; i < count; i++) {
 		out[i] = out[0];
 		key = keys ? yyjson_arr_get(keys, i) : yyjson_obj_get(object, "alert_key");
-		out[i].alert_key = document_string(key);
+		out[i].alert_key = json_text_of(key);
 		if (!field_takes_text(&alert_acknowledged_type.fields[0], out[i].alert_key))
 			return problem_invalid(problem, arena,
 			                       "alert_key: a text of 1 to 1024 bytes");

@@ -30,7 +30,7 @@ struct rc view_campaign(struct view *v)
 		int64_t ends_ms;
 
 		view_put_members_except(v, document, "");
-		if (timestamp_parse(document_text(document, "ends"), &ends_ms))
+		if (timestamp_parse(json_text_at(document, "ends"), &ends_ms))
 			json_put_bool(&v->json, "past_end", ends_ms <= v->now_ms);
 		json_close(&v->json, '}');
 	}

@@ -17,8 +17,8 @@ static void put_list(struct view *v, yyjson_val *history, const char *name)
 	{
 		json_open(&v->json, '{');
 		view_put_members_except(v, row, "");
-		view_called(v, "channel_name", STR("channel"), document_text(row, "channel_id"));
-		view_called(v, "campaign_name", STR("campaign"), document_text(row, "campaign_id"));
+		view_called(v, "channel_name", STR("channel"), json_text_at(row, "channel_id"));
+		view_called(v, "campaign_name", STR("campaign"), json_text_at(row, "campaign_id"));
 		json_close(&v->json, '}');
 	}
 	json_close(&v->json, ']');

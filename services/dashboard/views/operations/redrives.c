@@ -21,7 +21,7 @@ static bool take_reasons(struct redrive_request *out, yyjson_val *value)
 
 	yyjson_arr_foreach(value, i, count, one)
 	{
-		enum reason reason = reason_find(document_string(one));
+		enum reason reason = reason_find(json_text_of(one));
 
 		if (reason == REASON_NONE)
 			return false;
@@ -33,7 +33,7 @@ static bool take_reasons(struct redrive_request *out, yyjson_val *value)
 
 static bool take_time(int64_t *out, yyjson_val *value)
 {
-	return yyjson_is_str(value) && dlq_time_parse(document_string(value), out);
+	return yyjson_is_str(value) && dlq_time_parse(json_text_of(value), out);
 }
 
 static bool take_number(int64_t *out, int64_t most, yyjson_val *value)
@@ -99,7 +99,7 @@ static const char *take_members(yyjson_val *object, struct redrive_request *out)
 		return "the body must be a JSON object";
 	yyjson_obj_foreach(object, at, count, key, value)
 	{
-		struct str name = document_string(key);
+		struct str name = json_text_of(key);
 		const char *error = yyjson_obj_getn(object, name.ptr, name.len) == value
 		                            ? take_member(name, value, out)
 		                            : "a member appears twice";

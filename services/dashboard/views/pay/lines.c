@@ -39,13 +39,13 @@ bool line_parse(struct str id, struct str payee, struct str month, struct str te
 	bool good;
 
 	*line = (struct commission_line){ .id = id, .payee = payee, .month = month, .text = text };
-	line->order_id = arena_str(arena, document_text(root, "order_id"));
-	line->time = arena_str(arena, document_text(root, "time"));
-	line->component_id = arena_str(arena, document_text(root, "component_id"));
+	line->order_id = arena_str(arena, json_text_at(root, "order_id"));
+	line->time = arena_str(arena, json_text_at(root, "time"));
+	line->component_id = arena_str(arena, json_text_at(root, "component_id"));
 	good = line->order_id.ptr && line->time.ptr && int_of(root, "basis", &line->basis_minor) &&
 	       int_of(root, "rate_ppm", &line->rate_ppm) &&
 	       int_of(root, "amount", &line->amount_minor) &&
-	       parse_cause(document_text(root, "cause"), &line->partition, &line->offset) &&
+	       parse_cause(json_text_at(root, "cause"), &line->partition, &line->offset) &&
 	       timestamp_parse(line->time, &line->time_ms) && str_is_utf8(id) && text.len > 2 &&
 	       text.ptr[0] == '{';
 	yyjson_doc_free(doc);
@@ -146,9 +146,9 @@ static bool hides_basis(const struct view *v, yyjson_val *stored)
 {
 	return (v->snapshot->loaded || yyjson_obj_get(stored, "row") ||
 	        yyjson_obj_get(yyjson_obj_get(stored, "calculation"), "factor_ppm")) &&
-	       access_hides_basis(v, document_text(stored, "plan_id"),
+	       access_hides_basis(v, json_text_at(stored, "plan_id"),
 	                          yyjson_get_sint(yyjson_obj_get(stored, "plan_version")),
-	                          document_text(stored, "component_id"));
+	                          json_text_at(stored, "component_id"));
 }
 
 void line_put(struct view *v, const struct commission_line *line)

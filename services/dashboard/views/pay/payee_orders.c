@@ -130,7 +130,7 @@ static void add_earning(void *self, unsigned source, struct str id, struct str t
                         struct arena *scratch)
 {
 	yyjson_val *posting = document_parse(text, scratch);
-	struct str order_id = document_text(posting, "order_id");
+	struct str order_id = json_text_at(posting, "order_id");
 	int64_t amount_minor = yyjson_get_sint(yyjson_obj_get(posting, "amount"));
 	struct order_list *list = self;
 

@@ -22,9 +22,9 @@ static bool is_hidden(struct str name)
 /* In the unit in which the order found the person, whatever became of either since. */
 static bool is_seen(const struct view *v, yyjson_val *split)
 {
-	struct str payee_id = document_text(split, "payee_id");
-	struct units units = { document_text(split, "team_id"), document_text(split, "city_id"),
-		               document_text(split, "region_id") };
+	struct str payee_id = json_text_at(split, "payee_id");
+	struct units units = { json_text_at(split, "team_id"), json_text_at(split, "city_id"),
+		               json_text_at(split, "region_id") };
 
 	return access_sees_member(v, payee_id, units);
 }
@@ -49,7 +49,7 @@ static bool sees_order(const struct view *v, yyjson_val *order)
 	yyjson_val *internal = yyjson_obj_get(order, "_");
 
 	return access_sees(v, STR("company"), STR("all")) ||
-	       access_sees(v, STR("partner"), document_text(order, "partner_id")) ||
+	       access_sees(v, STR("partner"), json_text_at(order, "partner_id")) ||
 	       sees_any(v, yyjson_obj_get(order, "splits")) ||
 	       sees_any(v, yyjson_obj_get(order, "overlays")) ||
 	       (!access_hides(v, STR("commission")) &&
@@ -67,10 +67,10 @@ static void put_split(struct view *v, yyjson_val *split)
 	json_open(&v->json, '{');
 	yyjson_obj_foreach(split, i, most, name, value)
 	{
-		struct str key = document_string(name);
-		struct str id = str_of(yyjson_get_str(value), yyjson_get_len(value));
+		struct str key = json_text_of(name);
+		struct str id = json_text_of(value);
 
-		if (access_hides_term(v, document_text(split, "payee_id"), key))
+		if (access_hides_term(v, json_text_at(split, "payee_id"), key))
 			continue;
 		if (str_ends(key, STR("manager_id")) && !access_names(v, STR("payee"), id))
 			continue;
@@ -129,11 +129,11 @@ static void put_order(struct view *v, yyjson_val *order, const struct order *rec
 	json_put_open(&v->json, "order", '{');
 	yyjson_obj_foreach(order, i, most, name, value)
 	{
-		struct str key = document_string(name);
+		struct str key = json_text_of(name);
 
 		if (is_hidden(key) ||
 		    (str_starts(key, STR("partner")) &&
-		     !access_names(v, STR("partner"), document_text(order, "partner_id"))))
+		     !access_names(v, STR("partner"), json_text_at(order, "partner_id"))))
 			continue;
 		view_name(v, key);
 		if (str_eq(key, STR("splits")) || str_eq(key, STR("overlays")) ||

@@ -7,6 +7,7 @@
 #include "events.h"
 #include "services/shared/fold.h"
 #include "services/lib/admin/outputs.h"
+#include "services/lib/table/json_text.h"
 
 /* Returns the string at the dead letter's JSON pointer, or an absent string. */
 static struct str text_at(yyjson_val *data, struct str path)
@@ -14,7 +15,7 @@ static struct str text_at(yyjson_val *data, struct str path)
 	struct str inside = str_from(path, strlen("/data"));
 	yyjson_val *value = yyjson_ptr_getn(data, inside.ptr, inside.len);
 
-	return str_of(yyjson_get_str(value), yyjson_get_len(value));
+	return json_text_of(value);
 }
 
 static bool is_currency(const struct reference *ref, struct str currency, int64_t at_ms)

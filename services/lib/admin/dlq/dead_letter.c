@@ -88,7 +88,7 @@ static struct str id_in(yyjson_val *data, const struct worker *worker, struct st
 	                                      in->data->fields[0].name.len)
 	                    : NULL;
 
-	return id ? str_of(yyjson_get_str(id), yyjson_get_len(id)) : str_of(NULL, 0);
+	return json_text_of(id);
 }
 
 struct str dead_letter_own_key(const struct dead_letter *letter, const struct worker *worker,
