@@ -19,9 +19,21 @@
 
 enum metric_type { METRIC_COUNTER, METRIC_GAUGE, METRIC_HISTOGRAM, METRIC_SUMMARY };
 
+#define NO_SAMPLE INT64_MIN
+
+struct process_values {
+	int64_t start_ms, cpu_ms, resident_bytes, heap_used, draining, redis_used, redis_limit;
+};
+
+struct shard_values {
+	int64_t input_cursor, output_cursor, log_end, lag_records, output_lag_records, lag_ms;
+	int64_t clear_ms, watermark_ms, reference_pin, logic_version, dirty_writes, is_rebuilding;
+};
+
 struct rendering {
 	const struct snapshot *snapshot;
 	const struct worker *worker;
+	struct process_values process;
 	struct buf *out;
 };
 
@@ -29,151 +41,72 @@ struct metric {
 	const char *name;
 	enum metric_type type;
 	const char *unit;
-	const char *labels; /* besides worker, for the documentation; "" */
+	const char *labels; /* besides worker; "" */
 	const char *words;
-	/* Exactly one of these says where the samples come from. */
-	size_t stat;   /* offset in struct process_stats, plus 1 */
-	size_t client; /* offset in struct kafka_statistics, plus 1; with samples */
-	int64_t (*of_process)(const struct snapshot *);
-	/* False: not known, no sample. */
-	bool (*of_shard)(const struct snapshot *, const struct shard_status *, int64_t *value);
 	void (*samples)(const struct rendering *, const struct metric *);
+	size_t offset; /* This locates the value in the struct that `samples` reads. */
 };
 
-/* ---- values of the process --------------------------------------------- */
+/* ---- values ------------------------------------------------------------ */
 
-static int64_t resident_bytes(const struct snapshot *snapshot)
+static int64_t if_at_least(int64_t minimum, int64_t value)
 {
-	(void)snapshot;
-	return usage_resident_bytes();
+	return value >= minimum ? value : NO_SAMPLE;
 }
 
-static int64_t heap_used(const struct snapshot *snapshot)
+static struct process_values process_values(const struct snapshot *snapshot)
 {
-	(void)snapshot;
-	return (int64_t)memory_in_use();
+	return (struct process_values){
+		.start_ms = snapshot->started_wall_ms,
+		.cpu_ms = usage_cpu_ms(),
+		.resident_bytes = usage_resident_bytes(),
+		.heap_used = (int64_t)memory_in_use(),
+		.draining = snapshot->draining,
+		.redis_used = if_at_least(1, snapshot->redis_memory.used_bytes),
+		.redis_limit = if_at_least(1, snapshot->redis_memory.limit_bytes),
+	};
 }
 
-static int64_t cpu_ms(const struct snapshot *snapshot)
+static int64_t behind(int64_t end, int64_t cursor)
 {
-	(void)snapshot;
-	return usage_cpu_ms();
-}
-
-static int64_t start_ms(const struct snapshot *snapshot)
-{
-	return snapshot->started_wall_ms;
-}
-
-static int64_t draining(const struct snapshot *snapshot)
-{
-	return snapshot->draining;
-}
-
-/* ---- values of a shard ------------------------------------------------- */
-
-static bool input_cursor(const struct snapshot *snapshot, const struct shard_status *shard,
-                         int64_t *value)
-{
-	(void)snapshot;
-	*value = shard->input_cursor;
-	return *value >= 0;
-}
-
-static bool output_cursor(const struct snapshot *snapshot, const struct shard_status *shard,
-                          int64_t *value)
-{
-	(void)snapshot;
-	*value = shard->output_cursor;
-	return *value >= 0;
-}
-
-static bool log_end(const struct snapshot *snapshot, const struct shard_status *shard,
-                    int64_t *value)
-{
-	(void)snapshot;
-	*value = shard->log_end;
-	return *value >= 0;
-}
-
-static bool behind(int64_t end, int64_t cursor, int64_t *value)
-{
-	*value = end > cursor ? end - cursor : 0;
-	return end >= 0 && cursor >= 0;
-}
-
-static bool lag_records(const struct snapshot *snapshot, const struct shard_status *shard,
-                        int64_t *value)
-{
-	(void)snapshot;
-	return behind(shard->log_end, shard->input_cursor, value);
-}
-
-static bool output_lag_records(const struct snapshot *snapshot, const struct shard_status *shard,
-                               int64_t *value)
-{
-	(void)snapshot;
-	return behind(shard->log_end, shard->output_cursor, value);
+	return end >= 0 && cursor >= 0 ? MAX(end - cursor, 0) : NO_SAMPLE;
 }
 
 /* The waiting records arrived after the last processed one, and after the shard last had no lag.
  * Without the second bound, an idle period would count as lag. */
-static bool lag_ms(const struct snapshot *snapshot, const struct shard_status *shard,
-                   int64_t *value)
+static int64_t lag_ms(const struct shard_status *shard, int64_t wall_ms)
 {
-	int64_t since_ms =
-		shard->broker_ms > shard->no_lag_ms ? shard->broker_ms : shard->no_lag_ms;
-	int64_t records;
+	int64_t since_ms = MAX(shard->broker_ms, shard->no_lag_ms);
+	int64_t records = behind(shard->log_end, shard->input_cursor);
 
-	*value = 0;
-	if (!behind(shard->log_end, shard->input_cursor, &records))
-		return false;
-	if (records == 0)
-		return true;
-	if (since_ms <= 0)
-		return false;
-	*value = snapshot->wall_ms > since_ms ? snapshot->wall_ms - since_ms : 0;
-	return true;
+	if (records == NO_SAMPLE || records == 0)
+		return records;
+	return since_ms > 0 ? MAX(wall_ms - since_ms, 0) : NO_SAMPLE;
 }
 
-static bool watermark_ms(const struct snapshot *snapshot, const struct shard_status *shard,
-                         int64_t *value)
+static struct shard_values shard_values(const struct shard_row *row, int64_t wall_ms)
 {
-	(void)snapshot;
-	*value = shard->watermark_ms;
-	return *value > 0;
+	const struct shard_status *shard = &row->status;
+
+	return (struct shard_values){
+		.input_cursor = if_at_least(0, shard->input_cursor),
+		.output_cursor = if_at_least(0, shard->output_cursor),
+		.log_end = if_at_least(0, shard->log_end),
+		.lag_records = behind(shard->log_end, shard->input_cursor),
+		.output_lag_records = behind(shard->log_end, shard->output_cursor),
+		.lag_ms = lag_ms(shard, wall_ms),
+		.clear_ms = if_at_least(0, row->clear_ms),
+		.watermark_ms = if_at_least(1, shard->watermark_ms),
+		.reference_pin = shard->reference_pin,
+		.logic_version = shard->logic_version,
+		.dirty_writes = shard->dirty,
+		.is_rebuilding = shard->rebuilding,
+	};
 }
 
-static bool reference_pin(const struct snapshot *snapshot, const struct shard_status *shard,
-                          int64_t *value)
+static const int64_t *value_in(const void *values, const struct metric *metric)
 {
-	(void)snapshot;
-	*value = shard->reference_pin;
-	return true;
-}
-
-static bool logic_version(const struct snapshot *snapshot, const struct shard_status *shard,
-                          int64_t *value)
-{
-	(void)snapshot;
-	*value = shard->logic_version;
-	return true;
-}
-
-static bool dirty_writes(const struct snapshot *snapshot, const struct shard_status *shard,
-                         int64_t *value)
-{
-	(void)snapshot;
-	*value = shard->dirty;
-	return true;
-}
-
-static bool is_rebuilding(const struct snapshot *snapshot, const struct shard_status *shard,
-                          int64_t *value)
-{
-	(void)snapshot;
-	*value = shard->rebuilding;
-	return true;
+	return (const void *)((const char *)values + metric->offset);
 }
 
 /* ---- samples ----------------------------------------------------------- */
@@ -211,10 +144,31 @@ static void put_value(const struct rendering *r, const struct metric *metric, in
 	buf_put_char(r->out, '\n');
 }
 
+/* `label_value` is the value of the metric's only label besides worker, or NULL if it has none. */
+static void put_sample(const struct rendering *r, const struct metric *metric,
+                       const char *label_value, int64_t value)
+{
+	if (value == NO_SAMPLE)
+		return;
+	open_sample(r, metric->name, "");
+	if (label_value)
+		buf_printf(r->out, ",%s=\"%s\"", metric->labels, label_value);
+	put_value(r, metric, value);
+}
+
+static void process_sample(const struct rendering *r, const struct metric *metric)
+{
+	put_sample(r, metric, NULL, *value_in(&r->process, metric));
+}
+
+static void stat_sample(const struct rendering *r, const struct metric *metric)
+{
+	put_sample(r, metric, NULL, *value_in(&r->snapshot->stats, metric));
+}
+
 static void duration_samples(const struct rendering *r, const struct metric *metric)
 {
-	const char *stats = (const char *)&r->snapshot->stats;
-	const struct durations *durations = (const void *)(stats + metric->stat - 1);
+	const struct durations *durations = (const void *)value_in(&r->snapshot->stats, metric);
 	uint64_t below = 0;
 
 	for (unsigned i = 0; i < DURATION_BUCKETS; i++) {
@@ -242,25 +196,19 @@ static void build_samples(const struct rendering *r, const struct metric *metric
 
 static void rejected_samples(const struct rendering *r, const struct metric *metric)
 {
-	for (int reason = REASON_NONE + 1; reason < REASON_COUNT; reason++) {
-		open_sample(r, metric->name, "");
-		buf_printf(r->out, ",reason=\"%s\"} %" PRIu64 "\n",
-		           reason_code((enum reason)reason), r->snapshot->stats.rejected[reason]);
-	}
+	for (enum reason reason = REASON_NONE + 1; reason < REASON_COUNT; reason++)
+		put_sample(r, metric, reason_code(reason),
+		           (int64_t)r->snapshot->stats.rejected[reason]);
 }
 
 static void state_samples(const struct rendering *r, const struct metric *metric)
 {
-	const struct snapshot *snapshot = r->snapshot;
-
-	for (int state = SHARD_WAITING; state <= SHARD_REFUSED; state++) {
+	for (enum shard_state state = SHARD_WAITING; state <= SHARD_REFUSED; state++) {
 		int64_t count = 0;
 
-		for (unsigned i = 0; i < snapshot->shard_count; i++)
-			count += (int)snapshot->shards[i].status.state == state;
-		open_sample(r, metric->name, "");
-		buf_printf(r->out, ",state=\"%s\"} %" PRId64 "\n",
-		           shard_state_name((enum shard_state)state), count);
+		for (unsigned i = 0; i < r->snapshot->shard_count; i++)
+			count += r->snapshot->shards[i].status.state == state;
+		put_sample(r, metric, shard_state_name(state), count);
 	}
 }
 
@@ -277,88 +225,43 @@ static void shard_info_samples(const struct rendering *r, const struct metric *m
 
 static void link_samples(const struct rendering *r, const struct metric *metric)
 {
-	const struct {
-		const char *name;
-		bool ok;
-	} links[] = { { "group", r->snapshot->group.ok },
-		      { "redis", r->snapshot->redis.ok },
-		      { "producer", r->snapshot->producer.ok } };
-
-	for (size_t i = 0; i < sizeof(links) / sizeof(links[0]); i++) {
-		open_sample(r, metric->name, "");
-		buf_printf(r->out, ",link=\"%s\"} %d\n", links[i].name, links[i].ok);
-	}
+	put_sample(r, metric, "group", r->snapshot->group.ok);
+	put_sample(r, metric, "redis", r->snapshot->redis.ok);
+	put_sample(r, metric, "producer", r->snapshot->producer.ok);
 }
 
-static void put_known(const struct rendering *r, const struct metric *metric, int64_t value)
+static void shard_samples(const struct rendering *r, const struct metric *metric)
 {
-	if (value <= 0)
-		return;
-	open_sample(r, metric->name, "");
-	put_value(r, metric, value);
-}
+	FOR_EACH_N (const struct shard_row, row, r->snapshot->shards, r->snapshot->shard_count) {
+		struct shard_values values = shard_values(row, r->snapshot->wall_ms);
+		char partition[12];
 
-static void redis_used_sample(const struct rendering *r, const struct metric *metric)
-{
-	put_known(r, metric, r->snapshot->redis_memory.used_bytes);
-}
-
-static void redis_limit_sample(const struct rendering *r, const struct metric *metric)
-{
-	put_known(r, metric, r->snapshot->redis_memory.limit_bytes);
-}
-
-static void clear_samples(const struct rendering *r, const struct metric *metric)
-{
-	for (unsigned i = 0; i < r->snapshot->shard_count; i++) {
-		const struct shard_row *row = &r->snapshot->shards[i];
-
-		if (row->clear_ms < 0)
-			continue;
-		open_sample(r, metric->name, "");
-		buf_printf(r->out, ",partition=\"%" PRId32 "\"", row->status.partition);
-		put_value(r, metric, row->clear_ms);
+		snprintf(partition, sizeof(partition), "%" PRId32, row->status.partition);
+		put_sample(r, metric, partition, *value_in(&values, metric));
 	}
 }
 
 /* ---- of the Kafka clients ---- */
 
-static const int64_t *client_values(const struct kafka_statistics *client,
-                                    const struct metric *metric)
+static int64_t client_value(const struct kafka_statistics *client, const struct metric *metric)
 {
-	return (const void *)((const char *)client + metric->client - 1);
-}
-
-static void put_client(const struct rendering *r, const struct metric *metric, const char *name,
-                       const struct kafka_statistics *client)
-{
-	if (!client->known)
-		return;
-	open_sample(r, metric->name, "");
-	buf_printf(r->out, ",client=\"%s\"", name);
-	put_value(r, metric, *client_values(client, metric));
+	return client->known ? *value_in(client, metric) : NO_SAMPLE;
 }
 
 static void client_samples(const struct rendering *r, const struct metric *metric)
 {
-	put_client(r, metric, "consumer", &r->snapshot->consumer_client);
-	put_client(r, metric, "producer", &r->snapshot->producer_client);
+	put_sample(r, metric, "consumer", client_value(&r->snapshot->consumer_client, metric));
+	put_sample(r, metric, "producer", client_value(&r->snapshot->producer_client, metric));
 }
 
 static void consumer_sample(const struct rendering *r, const struct metric *metric)
 {
-	if (!r->snapshot->consumer_client.known)
-		return;
-	open_sample(r, metric->name, "");
-	put_value(r, metric, *client_values(&r->snapshot->consumer_client, metric));
+	put_sample(r, metric, NULL, client_value(&r->snapshot->consumer_client, metric));
 }
 
 static void producer_sample(const struct rendering *r, const struct metric *metric)
 {
-	if (!r->snapshot->producer_client.known)
-		return;
-	open_sample(r, metric->name, "");
-	put_value(r, metric, *client_values(&r->snapshot->producer_client, metric));
+	put_sample(r, metric, NULL, client_value(&r->snapshot->producer_client, metric));
 }
 
 /* Microseconds, as seconds. */
@@ -370,7 +273,7 @@ static void put_quantiles(const struct rendering *r, const struct metric *metric
 	if (!client->known)
 		return;
 	for (int q = 0; q < KAFKA_QUANTILES; q++) {
-		int64_t us = client_values(client, metric)[q];
+		int64_t us = value_in(client, metric)[q];
 
 		if (us < 0)
 			continue;
@@ -387,47 +290,26 @@ static void quantile_samples(const struct rendering *r, const struct metric *met
 	put_quantiles(r, metric, "producer", &r->snapshot->producer_client);
 }
 
-static void shard_samples(const struct rendering *r, const struct metric *metric)
-{
-	for (unsigned i = 0; i < r->snapshot->shard_count; i++) {
-		const struct shard_status *shard = &r->snapshot->shards[i].status;
-		int64_t value;
-
-		if (!metric->of_shard(r->snapshot, shard, &value))
-			continue;
-		open_sample(r, metric->name, "");
-		buf_printf(r->out, ",partition=\"%" PRId32 "\"", shard->partition);
-		put_value(r, metric, value);
-	}
-}
-
 /* ---- the table --------------------------------------------------------- */
 
-#define STAT(member) .stat = offsetof(struct process_stats, member) + 1
-#define COUNTER(name, unit, words, member)                                                 \
-	{                                                                                  \
-		"tallyworks_" name "_total", METRIC_COUNTER, unit, "", words, STAT(member) \
+#define ROW(name, type, unit, labels, words, samples, source, member)   \
+	{                                                               \
+		"tallyworks_" name, type, unit, labels, words, samples, \
+			offsetof(struct source, member)                 \
 	}
-#define LEVEL(name, unit, words, member)                                        \
-	{                                                                       \
-		"tallyworks_" name, METRIC_GAUGE, unit, "", words, STAT(member) \
-	}
+#define PROCESS(member) process_sample, offsetof(struct process_values, member)
+#define COUNTER(name, unit, words, member) \
+	ROW(name "_total", METRIC_COUNTER, unit, "", words, stat_sample, process_stats, member)
+#define LEVEL(name, unit, words, member) \
+	ROW(name, METRIC_GAUGE, unit, "", words, stat_sample, process_stats, member)
 #define DURATION(name, words, member)                                                             \
-	{                                                                                         \
-		"tallyworks_" name "_duration_seconds", METRIC_HISTOGRAM, "seconds", "le", words, \
-			STAT(member), .samples = duration_samples                                 \
-	}
-#define SHARD(name, unit, words, function)                                                       \
-	{                                                                                        \
-		"tallyworks_" name, METRIC_GAUGE, unit, "partition", words, .of_shard = function \
-	}
+	ROW(name "_duration_seconds", METRIC_HISTOGRAM, "seconds", "le", words, duration_samples, \
+	    process_stats, member)
+#define SHARD(name, unit, words, member) \
+	ROW(name, METRIC_GAUGE, unit, "partition", words, shard_samples, shard_values, member)
 /* Of both clients, of the consumer, of the producer; quantiles of both. */
-#define CLIENT_ROW(name, type, unit, labels, words, member, function)            \
-	{                                                                        \
-		"tallyworks_kafka_" name, type, unit, labels, words,             \
-			.client = offsetof(struct kafka_statistics, member) + 1, \
-			.samples = function                                      \
-	}
+#define CLIENT_ROW(name, type, unit, labels, words, member, function) \
+	ROW("kafka_" name, type, unit, labels, words, function, kafka_statistics, member)
 #define CLIENT(name, type, unit, words, member) \
 	CLIENT_ROW(name, type, unit, "client", words, member, client_samples)
 #define CONSUMER(name, type, unit, words, member) \
@@ -442,28 +324,28 @@ static const struct metric metrics[] = {
 	{ "tallyworks_build_info", METRIC_GAUGE, "1", "version, logic",
 	  "Program version and the latest logic version it supports.", .samples = build_samples },
 	{ "tallyworks_start_time_seconds", METRIC_GAUGE, "seconds", "",
-	  "Start time of the process, as a Unix timestamp.", .of_process = start_ms },
+	  "Start time of the process, as a Unix timestamp.", PROCESS(start_ms) },
 	{ "tallyworks_cpu_seconds_total", METRIC_COUNTER, "seconds", "",
-	  "CPU time used, user and system.", .of_process = cpu_ms },
+	  "CPU time used, user and system.", PROCESS(cpu_ms) },
 	{ "tallyworks_resident_memory_bytes", METRIC_GAUGE, "bytes", "",
-	  "Resident memory of the process.", .of_process = resident_bytes },
+	  "Resident memory of the process.", PROCESS(resident_bytes) },
 	{ "tallyworks_heap_used_bytes", METRIC_GAUGE, "bytes", "",
 	  "Heap memory in use: entities, batches, and the client libraries' buffers.",
-	  .of_process = heap_used },
+	  PROCESS(heap_used) },
 	LEVEL("state_memory_bytes", "bytes", "Memory used by entities and batches.", memory_bytes),
 	{ "tallyworks_draining_state", METRIC_GAUGE, "0 or 1", "",
-	  "1 after SIGTERM, SIGINT or SIGHUP.", .of_process = draining },
+	  "1 after SIGTERM, SIGINT or SIGHUP.", PROCESS(draining) },
 	{ "tallyworks_link_state", METRIC_GAUGE, "0 or 1", "link",
 	  "1 while the consumer group, Redis or the producer is available.",
 	  .samples = link_samples },
 
 	{ "tallyworks_redis_used_bytes", METRIC_GAUGE, "bytes", "",
 	  "Memory that Redis uses, other programs' keys included. For Kvrocks, disk space.",
-	  .samples = redis_used_sample },
+	  PROCESS(redis_used) },
 	{ "tallyworks_redis_limit_bytes", METRIC_GAUGE, "bytes", "",
 	  "The maxmemory setting of Redis or, if that is not set, the memory of its host. For "
 	  "Kvrocks, the disk space that its data can occupy.",
-	  .samples = redis_limit_sample },
+	  PROCESS(redis_limit) },
 
 	COUNTER("records", "records", "Records read from the input topic.", records),
 	COUNTER("events", "events",
@@ -524,10 +406,10 @@ static const struct metric metrics[] = {
 	      "the time since the lag was last 0. It is comparable between workers, so use it for "
 	      "autoscaling.",
 	      lag_ms),
-	{ "tallyworks_lag_clear_seconds", METRIC_GAUGE, "seconds", "partition",
-	  "Estimated time until the lag is 0, at the rate of the last 10 to 20 seconds; absent "
-	  "while the lag does not shrink.",
-	  .samples = clear_samples },
+	SHARD("lag_clear_seconds", "seconds",
+	      "Estimated time until the lag is 0, at the rate of the last 10 to 20 seconds; absent "
+	      "while the lag does not shrink.",
+	      clear_ms),
 	SHARD("output_lag_records", "records",
 	      "Input records whose outputs are not yet committed to Kafka.", output_lag_records),
 	SHARD("input_cursor_offset", "offset",
@@ -596,27 +478,12 @@ static const char *const type_names[] = { "counter", "gauge", "histogram", "summ
 
 void metrics_render(const struct snapshot *snapshot, const struct worker *worker, struct buf *out)
 {
-	struct rendering r = { snapshot, worker, out };
+	struct rendering r = { snapshot, worker, process_values(snapshot), out };
 
-	for (size_t i = 0; i < METRIC_COUNT; i++) {
-		const struct metric *metric = &metrics[i];
-		uint64_t stat;
-
+	FOR_EACH_N (const struct metric, metric, metrics, METRIC_COUNT) {
 		buf_printf(out, "# HELP %s %s\n# TYPE %s %s\n", metric->name, metric->words,
 		           metric->name, type_names[metric->type]);
-		if (metric->samples) {
-			metric->samples(&r, metric);
-		} else if (metric->of_shard) {
-			shard_samples(&r, metric);
-		} else if (metric->of_process) {
-			open_sample(&r, metric->name, "");
-			put_value(&r, metric, metric->of_process(snapshot));
-		} else {
-			memcpy(&stat, (const char *)&snapshot->stats + metric->stat - 1,
-			       sizeof(stat));
-			open_sample(&r, metric->name, "");
-			put_value(&r, metric, (int64_t)stat);
-		}
+		metric->samples(&r, metric);
 	}
 }
 
