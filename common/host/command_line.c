@@ -75,7 +75,7 @@ struct rc command_line_print(struct str text)
 }
 
 struct rc command_line_read(struct command_line *line, const struct flag *own, int argc,
-                            char *const *argv, bool *own_given)
+                            char *const *argv, const char **own_value)
 {
 	const struct flag *const lists[] = { command_line_flags, option_flags(), own, NULL };
 	struct args args;
@@ -90,8 +90,11 @@ struct rc command_line_read(struct command_line *line, const struct flag *own, i
 		if (arg.kind == ARG_WORD)
 			return rc_fail(RC_USAGE, "%s: unexpected argument; see --help", arg.text);
 		TRY(command_line_take(line, &arg, &taken));
-		if (!taken)
-			*own_given = true;
+		if (taken)
+			continue;
+		if (arg.text && *own_value)
+			return rc_fail(RC_USAGE, "%s may be given only once", arg.flag->name);
+		*own_value = arg.text ? arg.text : "";
 	}
 }
 
@@ -106,8 +109,10 @@ void command_line_print_unknown(const struct config *config)
 	}
 }
 
-void command_line_log_unknown(const struct config *config)
+void command_line_start_log(const struct config *config, const char *program)
 {
+	log_configure((enum log_level)config->log_level, (enum log_format)config->log_format,
+	              str_from_c(program));
 	for (unsigned i = 0; i < config->unknown_count; i++)
 		log_warn("option_unknown", LOG_STR("variable", config->unknown[i].variable),
 		         LOG_STR("meant", config->unknown[i].meant), LOG_END);

@@ -29,19 +29,19 @@ void command_line_init(struct command_line *);
 void command_line_release(struct command_line *);
 /* *taken: it was one of command_line_flags or option_flags(). */
 struct rc command_line_take(struct command_line *, const struct arg *, bool *taken);
-/* All arguments of a program that takes no words. own: its one flag besides, which has no value, as
- * a list; NULL: none. *own_given may be NULL with it. */
+/* Reads the arguments of a program that takes only flags. `own` is NULL or lists one more flag. If
+ * that flag is given, *own_value changes from NULL to its value, or to "" if it takes no value. */
 struct rc command_line_read(struct command_line *, const struct flag *own, int argc,
-                            char *const *argv, bool *own_given);
+                            char *const *argv, const char **own_value);
 /*
  * Reads the configuration and answers --check-config and --print-config on
  * stdout; faults go to stderr. *answered: there is nothing more to do.
  */
 struct rc command_line_config(const struct command_line *, struct config *, bool *answered);
-/* Names in the environment that are probably misspelt options: warned of on stderr, or in the
- * log. */
+/* Warns on stderr about environment variables that are probably misspelled options. */
 void command_line_print_unknown(const struct config *);
-void command_line_log_unknown(const struct config *);
+/* Configures the log, and writes the same warnings to it. */
+void command_line_start_log(const struct config *, const char *program);
 /* The flags that all programs have, and the options, as help. */
 void command_line_help(struct buf *);
 /* Writes to stdout, whole; RC_IO where that failed. */

@@ -26,13 +26,10 @@ static void help(const struct worker *worker, struct buf *out)
 }
 
 /* What needs no configuration. */
-static bool answer(const struct worker *worker, const struct command_line *line, bool describe,
-                   struct rc *rc)
+static struct rc answer(const struct worker *worker, const struct command_line *line)
 {
 	SCOPED_BUF(out);
 
-	if (!line->help && !line->version && !describe)
-		return false;
 	if (line->help)
 		help(worker, &out);
 	else if (line->version)
@@ -41,8 +38,7 @@ static bool answer(const struct worker *worker, const struct command_line *line,
 		describe_json(worker, &out);
 	else
 		describe_text(worker, &out);
-	*rc = command_line_print(buf_str(&out));
-	return true;
+	return command_line_print(buf_str(&out));
 }
 
 static struct rc run(const struct worker *worker, const struct command_line *line)
@@ -52,9 +48,7 @@ static struct rc run(const struct worker *worker, const struct command_line *lin
 	struct rc rc = command_line_config(line, &config, &answered);
 
 	if (rc_ok(rc) && !answered) {
-		log_configure((enum log_level)config.log_level, (enum log_format)config.log_format,
-		              str_from_c(worker->name));
-		command_line_log_unknown(&config);
+		command_line_start_log(&config, worker->name);
 		rc = worker_validate(workers);
 		if (rc_ok(rc))
 			rc = live_run(worker, &config);
@@ -66,13 +60,14 @@ static struct rc run(const struct worker *worker, const struct command_line *lin
 int host_main(const struct worker *worker, int argc, char **argv)
 {
 	static struct command_line line; /* large */
-	bool describe = false;
+	const char *describe = NULL;
 	struct rc rc;
 
 	command_line_init(&line);
 	rc = command_line_read(&line, host_flags, argc, argv, &describe);
-	if (rc_ok(rc) && !answer(worker, &line, describe, &rc))
-		rc = run(worker, &line);
+	if (rc_ok(rc))
+		rc = line.help || line.version || describe ? answer(worker, &line)
+		                                           : run(worker, &line);
 	if (!rc_ok(rc))
 		fprintf(stderr, "tally-%s: %s\n", worker->name, rc_text());
 	command_line_release(&line);

@@ -212,9 +212,7 @@ static struct rc configure_and_run(const struct command_line *line)
 	struct rc rc = command_line_config(line, &config, &answered);
 
 	if (rc_ok(rc) && !answered) {
-		log_configure((enum log_level)config.log_level, (enum log_format)config.log_format,
-		              STR(NAME));
-		command_line_log_unknown(&config);
+		command_line_start_log(&config, NAME);
 		rc = run(&config);
 	}
 	config_release(&config);

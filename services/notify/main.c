@@ -12,30 +12,6 @@
 #include "services/notify/protocol.h"
 #include "services/notify/service.h"
 
-static struct rc read_arguments(struct command_line *line, int argc, char **argv,
-                                const char **test_name)
-{
-	const struct flag *const lists[] = { command_line_flags, option_flags(), notifier_flags,
-		                             NULL };
-	struct args args;
-	struct arg arg;
-	bool common;
-
-	args_init(&args, argc, argv, lists);
-	for (;;) {
-		TRY(args_next(&args, &arg));
-		if (arg.kind == ARG_END)
-			return OK;
-		if (arg.kind == ARG_WORD)
-			return rc_fail(RC_USAGE, "%s: unexpected argument; see --help", arg.text);
-		TRY(command_line_take(line, &arg, &common));
-		if (!common && *test_name)
-			return rc_fail(RC_USAGE, "--test may be given only once");
-		if (!common)
-			*test_name = arg.text;
-	}
-}
-
 static struct rc print_help(struct arena *arena)
 {
 	struct buf out = { .arena = arena };
@@ -83,9 +59,7 @@ static struct rc run(struct command_line *line, struct config *config, const cha
 		               "dashboard.url must be an http:// or https:// URL without #");
 	TRY(destinations_read(config->notify_file, config->dashboard_url, &line->memory,
 	                      &destinations));
-	log_configure((enum log_level)config->log_level, (enum log_format)config->log_format,
-	              STR("notify"));
-	command_line_log_unknown(config);
+	command_line_start_log(config, "notify");
 	if (check_only)
 		return command_line_print(line->json ? STR("{\"valid\":true}\n")
 		                                     : STR("the configuration is valid\n"));
@@ -104,7 +78,7 @@ static struct rc run_command_line(struct command_line *line, int argc, char **ar
 	const char *test_name = NULL;
 	struct rc rc;
 
-	TRY(read_arguments(line, argc, argv, &test_name));
+	TRY(command_line_read(line, notifier_flags, argc, argv, &test_name));
 	if (line->help)
 		return print_help(&line->memory);
 	if (line->version)
