@@ -292,19 +292,6 @@ static bool parse_duration(struct str text, int64_t *ms)
 	return str_to_i64(text, ms);
 }
 
-static bool parse_bool(struct str text, bool *out)
-{
-	static const char *const words[] = { "no", "yes", "false", "true", "off", "on" };
-
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-		if (str_eq_c(text, words[i])) {
-			*out = i % 2 == 1;
-			return true;
-		}
-	}
-	return false;
-}
-
 static void apply_number(struct loading *l, const struct option *option,
                          const struct config_value *value, int64_t *out)
 {
@@ -344,8 +331,12 @@ static void apply(struct loading *l, int i)
 	case OPTION_INT:
 	case OPTION_DURATION: apply_number(l, option, value, member); break;
 	case OPTION_BOOL:
-		if (!parse_bool(str_from_c(value->text), member))
+		choice = str_word_index(STR("no|yes|false|true|off|on"), '|',
+		                        str_from_c(value->text));
+		if (choice < 0)
 			bad_value(l, option, value, "neither yes nor no");
+		else
+			*(bool *)member = choice % 2 == 1;
 		break;
 	case OPTION_CHOICE:
 		choice = str_word_index(str_from_c(option->choices), '|', str_from_c(value->text));
@@ -499,13 +490,12 @@ static bool read_secret(struct loading *l, const char *path, const char *from, b
 	return secret.len > 0;
 }
 
-static void check_redis_tls(struct loading *l, bool used)
+static void check_redis_tls(struct loading *l, const struct redis_options *redis, bool used)
 {
 	static const char *const names[] = { "redis.tls.ca.file", "redis.tls.cert.file",
 		                             "redis.tls.key.file", "redis.tls.server.name" };
 	struct config *config = l->config;
 	unsigned faults = l->fault_count;
-	struct redis_options redis;
 
 	if (!!config->redis_tls_cert_file[0] != !!config->redis_tls_key_file[0])
 		fault(l, "%s: redis.tls.cert.file and redis.tls.key.file must be set together",
@@ -521,22 +511,8 @@ static void check_redis_tls(struct loading *l, bool used)
 			      "would not be encrypted",
 			      value->from, names[i]);
 	}
-	if (!used || l->fault_count != faults)
-		return;
-	connection_redis(config, NULL, &redis);
-	if (!rc_ok(redis_tls_check(&redis)))
+	if (used && l->fault_count == faults && !rc_ok(redis_tls_check(redis)))
 		fault(l, "%s: %s", "redis.tls.*", rc_text());
-}
-
-static void check_redis_server(struct loading *l, bool tls)
-{
-	struct redis_options redis;
-
-	check_redis_tls(l, tls);
-	connection_redis(l->config, NULL, &redis);
-	if (l->config->redis_url[0] && !rc_ok(redis_options_check_cluster(&redis)))
-		fault(l, "%s: %s", from_of(l->config, redis.cluster ? "redis.mode" : "redis.url"),
-		      rc_text());
 }
 
 /* A password comes either from its own option or from the option with the suffix ".file". */
@@ -576,14 +552,20 @@ static void check_redis(struct loading *l)
 {
 	struct config *config = l->config;
 	struct redis_url url = { .tls = false };
+	struct redis_options redis;
 
 	check_password(l, "redis.password.file", config->redis_password_file,
 	               &config->redis_password);
 	check_sentinel(l);
-	if (config->redis_url[0] && !rc_ok(redis_url_parse(config->redis_url, &url)))
+	if (config->redis_url[0] && !rc_ok(redis_url_parse(config->redis_url, &url))) {
 		fault(l, "%s: redis.url: %s", from_of(config, "redis.url"), rc_text());
-	else
-		check_redis_server(l, url.tls);
+		return;
+	}
+	connection_redis(config, NULL, &redis);
+	check_redis_tls(l, &redis, url.tls);
+	if (config->redis_url[0] && !rc_ok(redis_options_check_cluster(&redis)))
+		fault(l, "%s: %s", from_of(config, redis.cluster ? "redis.mode" : "redis.url"),
+		      rc_text());
 }
 
 /* A token that is short can be guessed. */
@@ -599,15 +581,6 @@ static void check_token(struct loading *l, const char *option, const char *path,
 		      "%s: %s: the token must have at least %d characters; openssl "
 		      "rand -hex 32 creates one",
 		      from, option, TOKEN_BYTES_LEAST);
-}
-
-static void check_tokens(struct loading *l)
-{
-	struct config *config = l->config;
-
-	check_token(l, "http.token.file", config->http_token_file, &config->http_token);
-	check_token(l, "dashboard.proxy.secret.file", config->dashboard_proxy_secret_file,
-	            &config->dashboard_proxy_secret);
 }
 
 /* kafka.sasl.password.file: librdkafka knows no such property, so we read it for the one it has. */
@@ -638,10 +611,9 @@ static void use_secret_file(struct loading *l, unsigned i)
 	used->name = keep(l, str_of(given->name, strlen(given->name) - 5));
 	read_secret(l, given->value, config->kafka_from[i], strstr(used->name, "pem") != NULL,
 	            &used->value);
-	for (unsigned other = 0; other < config->kafka_count; other++)
-		if (strcmp(config->kafka[other].name, used->name) == 0)
-			fault(l, "%s: kafka.%s and kafka.%s are both set; remove one",
-			      config->kafka_from[i], used->name, given->name);
+	if (find_kafka(config, str_from_c(used->name)) < config->kafka_count)
+		fault(l, "%s: kafka.%s and kafka.%s are both set; remove one",
+		      config->kafka_from[i], used->name, given->name);
 }
 
 static void check_kafka(struct loading *l)
@@ -666,13 +638,12 @@ static void check_kafka(struct loading *l)
 /* Changes an interval that the user has not set, and the text that --print-config shows for it. */
 static void derive_default(struct loading *l, const char *name, int64_t *interval_ms, int64_t ms)
 {
-	char text[24];
+	struct config_value *value = &l->config->values[option_find(str_from_c(name))];
 
-	if (strcmp(from_of(l->config, name), "default") != 0)
+	if (strcmp(value->from, "default") != 0)
 		return;
 	*interval_ms = ms;
-	snprintf(text, sizeof(text), "%" PRId64, ms);
-	l->config->values[option_find(str_from_c(name))].text = keep(l, str_from_c(text));
+	value->text = arena_printf(&l->config->memory, "%" PRId64, ms).ptr;
 }
 
 static void check_commit_intervals(struct loading *l)
@@ -702,7 +673,7 @@ static void check_commit_intervals(struct loading *l)
 
 static void check_together(struct loading *l)
 {
-	const struct config *config = l->config;
+	struct config *config = l->config;
 
 	check_commit_intervals(l);
 	if (config->flush_interval_max_ms < config->flush_interval_ms)
@@ -717,7 +688,9 @@ static void check_together(struct loading *l)
 	check_plain(l, "redis.prefix", config->redis_prefix);
 	check_http(l);
 	check_workers(l);
-	check_tokens(l);
+	check_token(l, "http.token.file", config->http_token_file, &config->http_token);
+	check_token(l, "dashboard.proxy.secret.file", config->dashboard_proxy_secret_file,
+	            &config->dashboard_proxy_secret);
 	check_redis(l);
 	check_kafka(l);
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/host/config_print.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/adapters/redis/redis_url.h"
@@ -10,88 +9,76 @@
 
 #define MASK "********"
 
-/* Writes the value with its secret parts masked; true where there were any. */
-static bool put_masked(const struct option *option, const char *text, struct buf *out)
+struct setting {
+	const char *key, *value, *from;
+	bool masked;
+};
+
+struct settings {
+	struct setting *items;
+	unsigned count, capacity;
+};
+
+static struct setting option_setting(const struct option *option, struct config_value value,
+                                     struct arena *arena)
 {
 	struct str secret = str_of(NULL, 0);
 
 	if (option->type == OPTION_SECRET)
-		secret = str_from_c(text);
+		secret = str_from_c(value.text);
 	else if (option->type == OPTION_URL)
-		secret = redis_url_password(text);
-	if (secret.len == 0) {
-		buf_put(out, str_from_c(text));
-		return false;
-	}
-	buf_put(out, str_of(text, (size_t)(secret.ptr - text)));
-	buf_put_lit(out, MASK);
-	buf_put(out, str_from_c(secret.ptr + secret.len));
-	return true;
+		secret = redis_url_password(value.text);
+	if (secret.len)
+		value.text = arena_printf(arena, "%.*s" MASK "%s", (int)(secret.ptr - value.text),
+		                          value.text, secret.ptr + secret.len)
+		                     .ptr;
+	return (struct setting){ option->name, value.text, value.from, secret.len > 0 };
 }
 
-static void put_line(struct buf *out, const char *name, const char *prefix, struct str value,
-                     bool masked)
+/* Lists the options and then the Kafka properties, with the secret parts of their values masked. */
+static struct settings masked_settings(const struct config *config, struct arena *arena)
 {
-	buf_printf(out, "%s%s%s = %.*s\n", masked ? "# masked: " : "", prefix, name,
-	           STR_ARG(value));
+	struct settings all = { 0 };
+
+	for (int i = 0; options[i].name; i++)
+		ARENA_APPEND(arena, all, option_setting(&options[i], config->values[i], arena));
+	for (unsigned i = 0; i < config->kafka_count; i++) {
+		const struct kafka_property *property = &config->kafka[i];
+		bool masked = secret_is_named(property->name) && !config_is_secret_file(config, i);
+
+		ARENA_APPEND(arena, all,
+		             (struct setting){ arena_printf(arena, "kafka.%s", property->name).ptr,
+		                               masked ? MASK : property->value,
+		                               config->kafka_from[i], masked });
+	}
+	return all;
 }
 
 void config_print(const struct config *config, struct buf *out)
 {
-	SCOPED_BUF(value);
+	SCOPED_ARENA(arena, 4096);
+	struct settings settings = masked_settings(config, &arena);
 
-	for (int i = 0; options[i].name; i++) {
-		const struct config_value *given = &config->values[i];
-		bool masked;
-
-		buf_clear(&value);
-		masked = put_masked(&options[i], given->text, &value);
-		if (strcmp(given->from, "default") != 0)
-			buf_printf(out, "# from %s\n", given->from);
-		put_line(out, options[i].name, "", buf_str(&value), masked);
+	FOR_EACH (const struct setting, s, settings) {
+		if (strcmp(s->from, "default") != 0)
+			buf_printf(out, "# from %s\n", s->from);
+		buf_printf(out, "%s%s = %s\n", s->masked ? "# masked: " : "", s->key, s->value);
 	}
-	for (unsigned i = 0; i < config->kafka_count; i++) {
-		const struct kafka_property *property = &config->kafka[i];
-		bool masked = secret_is_named(property->name) && !config_is_secret_file(config, i);
-
-		buf_printf(out, "# from %s\n", config->kafka_from[i]);
-		put_line(out, property->name, "kafka.",
-		         masked ? STR(MASK) : str_from_c(property->value), masked);
-	}
-}
-
-static void put_object(struct json *j, const char *prefix, const char *name, struct str value,
-                       const char *from)
-{
-	char key[256];
-
-	snprintf(key, sizeof(key), "%s%s", prefix, name);
-	json_put_open(j, key, '{');
-	json_put_str(j, "value", value);
-	json_put_text(j, "from", from);
-	json_close(j, '}');
 }
 
 void config_print_json(const struct config *config, struct buf *out)
 {
-	struct json j = json_to(out);
-	SCOPED_BUF(value);
+	SCOPED_ARENA(arena, 4096);
+	struct settings settings = masked_settings(config, &arena);
+	struct json j = json_begin(out);
 
-	json_open(&j, '{');
-	for (int i = 0; options[i].name; i++) {
-		buf_clear(&value);
-		put_masked(&options[i], config->values[i].text, &value);
-		put_object(&j, "", options[i].name, buf_str(&value), config->values[i].from);
+	FOR_EACH (const struct setting, s, settings) {
+		json_put_open(&j, s->key, '{');
+		json_put_text(&j, "value", s->value);
+		json_put_text(&j, "from", s->from);
+		json_close(&j, '}');
 	}
-	for (unsigned i = 0; i < config->kafka_count; i++) {
-		const struct kafka_property *property = &config->kafka[i];
-		bool masked = secret_is_named(property->name) && !config_is_secret_file(config, i);
-
-		put_object(&j, "kafka.", property->name,
-		           masked ? STR(MASK) : str_from_c(property->value), config->kafka_from[i]);
-	}
-	json_close(&j, '}');
-	buf_put_char(out, '\n');
+	json_end(&j);
 }
 
 static const char document_head[] =
