@@ -626,18 +626,6 @@ struct rc kafka_cluster_group(struct kafka_cluster *cluster, const char *group, 
 	return OK;
 }
 
-struct rc kafka_cluster_owners(struct kafka_cluster *cluster, const char *group, const char *topic,
-                               int32_t partitions, struct arena *arena, struct group_member *out)
-{
-	struct group_state state;
-	struct rc rc = kafka_cluster_group(cluster, group, topic, partitions, arena, &state);
-
-	for (int32_t p = 0; p < partitions; p++)
-		out[p] = state.owners[p] ? *state.owners[p]
-		                         : (struct group_member){ .id = { NULL, 0 } };
-	return rc;
-}
-
 static struct rc find_offset(struct kafka_cluster *cluster, const char *topic, int32_t partition,
                              int64_t broker_ms, int64_t *out)
 {

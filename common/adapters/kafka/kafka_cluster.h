@@ -99,7 +99,7 @@ struct rc kafka_cluster_commit(struct kafka_cluster *, const char *group, const 
 /* Members that a group has now; RC_UNAVAILABLE where it cannot be told. */
 struct rc kafka_cluster_members(struct kafka_cluster *, const char *group, unsigned *out);
 
-/* A group as it stands now. */
+/* A group as it stands now. During a rebalance, a partition may have no owner. */
 struct group_state {
 	struct group_member *members;
 	unsigned count;
@@ -107,10 +107,6 @@ struct group_state {
 };
 struct rc kafka_cluster_group(struct kafka_cluster *, const char *group, const char *topic,
                               int32_t partitions, struct arena *, struct group_state *out);
-/* Which member has each partition of the topic (now: while the group shares out its partitions that
- * may be nobody). */
-struct rc kafka_cluster_owners(struct kafka_cluster *, const char *group, const char *topic,
-                               int32_t partitions, struct arena *, struct group_member *out);
 
 /* A record, borrowed for the call. */
 typedef void record_fn(void *self, const struct message *);

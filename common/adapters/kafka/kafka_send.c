@@ -34,40 +34,30 @@ static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *record, void *
 	keep_first_error(sender, record->err, str_from_c(rd_kafka_topic_name(record->rkt)));
 }
 
-static struct rc configure(const struct kafka_options *options, bool idempotent,
-                           rd_kafka_conf_t *conf)
+static struct rc configure(const struct kafka_options *options, rd_kafka_conf_t *conf)
 {
 	rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
 	kafka_conf_keep_trouble(conf);
 	TRY(kafka_conf_put(conf, "compression.codec", "lz4"));
 	TRY(kafka_conf_put(conf, "message.max.bytes", "4194304"));
 	TRY(kafka_conf_put_properties(conf, options));
-	if (idempotent)
-		TRY(kafka_conf_put(conf, "enable.idempotence", "true"));
 	TRY(kafka_conf_put(conf, "partitioner", "murmur2_random"));
 	TRY(kafka_conf_put(conf, "allow.auto.create.topics", "false"));
 	/* By default, librdkafka waits 30 seconds for a missing topic to appear. */
 	return kafka_conf_put(conf, "topic.metadata.propagation.max.ms", "0");
 }
 
-static struct rc open_sender(struct kafka_sender *sender, const struct kafka_options *options,
-                             bool idempotent)
+static struct rc configure_idempotent(const struct kafka_options *options, rd_kafka_conf_t *conf)
 {
-	rd_kafka_conf_t *conf;
-	struct rc rc;
-
-	TRY(kafka_conf_new(options, &conf));
-	rc = configure(options, idempotent, conf);
-	if (rc_ok(rc))
-		return kafka_producer_open(&sender->producer, conf);
-	rd_kafka_conf_destroy(conf);
-	return rc;
+	TRY(configure(options, conf));
+	return kafka_conf_put(conf, "enable.idempotence", "true");
 }
 
 struct rc kafka_sender_new(const struct kafka_options *options, struct kafka_sender **out)
 {
 	struct kafka_sender *sender = memory_new(sizeof(*sender));
-	struct rc rc = open_sender(sender, options, true);
+	struct rc rc = kafka_client_create(&sender->producer.client, RD_KAFKA_PRODUCER, options,
+	                                   configure_idempotent);
 
 	if (rc_ok(rc))
 		*out = sender;
@@ -137,7 +127,7 @@ struct rc kafka_send(const struct kafka_options *options, const struct outgoing 
 	struct rc rc;
 
 	/* An idempotent producer can wait half a second for its ID. */
-	TRY(open_sender(&sender, options, false));
+	TRY(kafka_client_create(&sender.producer.client, RD_KAFKA_PRODUCER, options, configure));
 	rc = kafka_sender_write(&sender, record, 1, timeout_ms);
 	kafka_producer_close(&sender.producer);
 	return rc;

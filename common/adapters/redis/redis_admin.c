@@ -221,39 +221,28 @@ struct rc redis_admin_read_part(struct redis_admin *admin, struct str topic, int
 	return redis_admin_take(admin, partitions, metas_out, 1, arena, value_out);
 }
 
-static struct rc scan(struct redis_admin *admin, struct str cursor, struct str beginning,
-                      struct arena *arena, redisReply **out)
-{
-	redisReply **replies = NULL;
-
-	redis_round_add_scan(&admin->round, cursor, beginning, SCAN_COUNT);
-	TRY(run_all(admin, arena, &replies));
-	*out = replies[0];
-	if ((*out)->type == REDIS_REPLY_ARRAY && (*out)->elements == 2 &&
-	    (*out)->element[0]->type == REDIS_REPLY_STRING)
-		return OK;
-	return rc_fail(RC_PROTOCOL, "Redis: unexpected reply to SCAN");
-}
-
 static struct rc scan_all(struct redis_admin *admin, struct str beginning,
                           struct rc (*each)(void *self, struct str name), void *self)
 {
 	size_t prefix = admin->round.options->prefix.len;
 	char cursor[32] = "0";
 	SCOPED_ARENA(arena, SCAN_BYTES);
-	struct rc rc;
 
 	do {
-		redisReply *reply = NULL;
+		redisReply **replies = NULL, *page;
 
 		arena_clear(&arena);
-		rc = scan(admin, str_from_c(cursor), beginning, &arena, &reply);
-		for (size_t i = 0; rc_ok(rc) && i < reply->element[1]->elements; i++)
-			rc = each(self, str_from(element(reply->element[1], i), prefix));
-		if (rc_ok(rc))
-			snprintf(cursor, sizeof(cursor), "%s", reply->element[0]->str);
-	} while (rc_ok(rc) && strcmp(cursor, "0") != 0);
-	return rc;
+		redis_round_add_scan(&admin->round, str_from_c(cursor), beginning, SCAN_COUNT);
+		TRY(run_all(admin, &arena, &replies));
+		page = replies[0];
+		if (page->type != REDIS_REPLY_ARRAY || page->elements != 2 ||
+		    page->element[0]->type != REDIS_REPLY_STRING)
+			return rc_fail(RC_PROTOCOL, "Redis: unexpected reply to SCAN");
+		for (size_t i = 0; i < page->element[1]->elements; i++)
+			TRY(each(self, str_from(element(page->element[1], i), prefix)));
+		snprintf(cursor, sizeof(cursor), "%s", page->element[0]->str);
+	} while (strcmp(cursor, "0") != 0);
+	return OK;
 }
 
 /* The result changes whenever the keys may have moved to another server. */
@@ -295,27 +284,6 @@ struct rc redis_admin_scan_names(struct redis_admin *admin, struct str beginning
 	return retry_interrupt(policy,
 	                       rc_fail(RC_TRY_AGAIN, "Redis restarted, failed over or moved "
 	                                             "slots while keys were being listed"));
-}
-
-struct every {
-	void (*each)(void *self, struct str name);
-	void *self;
-};
-
-static struct rc take_any(void *self, struct str name)
-{
-	const struct every *every = self;
-
-	every->each(every->self, name);
-	return OK;
-}
-
-struct rc redis_admin_scan(struct redis_admin *admin, void (*each)(void *self, struct str name),
-                           void *self)
-{
-	struct every every = { each, self };
-
-	return redis_admin_scan_names(admin, STR(""), take_any, &every);
 }
 
 /* ---- writing -------------------------------------------------------------- */
@@ -429,7 +397,6 @@ struct rc redis_admin_check_functions(struct redis_admin *admin)
 {
 	struct redis_connection *connection = NULL;
 	redisReply *reply = NULL;
-	struct command c;
 	struct buf buf;
 	struct str key;
 
@@ -437,11 +404,7 @@ struct rc redis_admin_check_functions(struct redis_admin *admin)
 	arena_clear(&admin->scratch);
 	key = arena_printf(&admin->scratch, "%.*sprobe", STR_ARG(admin->round.options->prefix));
 	buf_init(&buf, &admin->scratch);
-	command_begin_counted(&c, &buf, 4);
-	command_add_lit(&c, "FCALL");
-	command_add_lit(&c, "tallyworks_load");
-	command_add_lit(&c, "1");
-	command_add(&c, key);
+	command_put(&buf, (struct str[]){ STR("FCALL"), STR("tallyworks_load"), STR("1"), key }, 4);
 	TRY(redis_nodes_open(&admin->round.nodes, redis_slot(key), &connection));
 	TRY(redis_connection_ask_all(connection, buf_str(&buf), 1, &admin->scratch, &reply));
 	if (reply->type != REDIS_REPLY_ERROR || redis_is_error(reply, STR("ASK ")) ||

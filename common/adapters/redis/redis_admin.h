@@ -97,11 +97,9 @@ struct rc redis_admin_check_slots(struct redis_admin *);
 struct rc redis_admin_name(struct redis_admin *, struct str name, struct arena *, struct str *out);
 /* The name of the store (redis_contact.h); empty: it has none. */
 struct rc redis_admin_store(struct redis_admin *, struct arena *, struct str *out);
-/* Calls for every key with the prefix, its name without it; some may come more than once.
- * RC_TRY_AGAIN: Redis failed over or was being resharded, so that some may be left out. */
-struct rc redis_admin_scan(struct redis_admin *, void (*each)(void *self, struct str name),
-                           void *self);
-/* The same for names that begin so. It may ask Redis for more; what it fails with ends the scan. */
+/* Calls `each` at least once for every key whose name, without the prefix, has this beginning. The
+ * callback may query Redis, and its failure ends the scan. RC_TRY_AGAIN means that Redis failed
+ * over or was being resharded, so that keys may have been missed. */
 struct rc redis_admin_scan_names(struct redis_admin *, struct str beginning,
                                  struct rc (*each)(void *self, struct str name), void *self);
 /* Sets when keys go, in ms since 1970; 0: never. Names are without the prefix; those that are not

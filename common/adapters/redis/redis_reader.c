@@ -24,11 +24,6 @@ struct redis_reader {
 	char words[RC_TEXT_BYTES];
 };
 
-static int64_t at_most(int64_t value, int64_t most)
-{
-	return value < most ? value : most;
-}
-
 struct redis_reader *redis_reader_new_uncapped(const struct redis_options *options)
 {
 	struct redis_reader *reader = memory_new(sizeof(*reader));
@@ -43,8 +38,8 @@ struct redis_reader *redis_reader_new(const struct redis_options *options)
 {
 	struct redis_options capped = *options;
 
-	capped.connect_timeout_ms = at_most(options->connect_timeout_ms, CONNECT_MS_MOST);
-	capped.command_timeout_ms = at_most(options->command_timeout_ms, COMMAND_MS_MOST);
+	capped.connect_timeout_ms = MIN(options->connect_timeout_ms, CONNECT_MS_MOST);
+	capped.command_timeout_ms = MIN(options->command_timeout_ms, COMMAND_MS_MOST);
 	return redis_reader_new_uncapped(&capped);
 }
 
@@ -119,11 +114,6 @@ static struct rc ask_now(struct redis_reader *reader, struct arena *arena,
 	return rc;
 }
 
-void redis_reader_forget(struct redis_reader *reader)
-{
-	redis_round_forget(&reader->round);
-}
-
 struct rc redis_reader_ask(struct redis_reader *reader, struct arena *arena,
                            const struct redis_answer **out)
 {
@@ -136,7 +126,7 @@ struct rc redis_reader_ask(struct redis_reader *reader, struct arena *arena,
 	*out = answers;
 	rc = paused ? rc_fail(reader->failed.code, "%s", reader->words)
 	            : ask_now(reader, arena, answers);
-	redis_reader_forget(reader);
+	redis_round_forget(&reader->round);
 	if (!paused) {
 		/* A command that was refused says nothing about the next one. */
 		bool away = !rc_ok(rc) && rc.code != RC_PROTOCOL;

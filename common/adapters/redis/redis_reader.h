@@ -50,7 +50,5 @@ struct str redis_reader_prefix(const struct redis_reader *);
  * read; RC_PROTOCOL: it refused a command.
  */
 struct rc redis_reader_ask(struct redis_reader *, struct arena *, const struct redis_answer **out);
-/* Empties a round that is not asked after all. */
-void redis_reader_forget(struct redis_reader *);
 
 #endif

@@ -103,24 +103,25 @@ static struct rc take_fleet(struct watch *watch, const struct progress_row *rows
 {
 	const struct watch_fleet *before = fleet_before(watch, fleet);
 	size_t count = (size_t)fleet->partitions;
-	struct group_member *owners = arena_alloc(arena, count * sizeof(*owners));
+	struct group_state group;
 
 	*out = (struct watch_fleet){ .worker = fleet->worker, .count = (unsigned)count };
 	out->shards = arena_zalloc(arena, count * sizeof(*out->shards));
-	TRY(kafka_cluster_owners(watch->session.cluster, fleet->group, fleet->topic,
-	                         fleet->partitions, arena, owners));
+	TRY(kafka_cluster_group(watch->session.cluster, fleet->group, fleet->topic,
+	                        fleet->partitions, arena, &group));
 	for (size_t p = 0; p < count; p++) {
 		out->shards[p] = (struct watch_shard){ .log_end = rows[p].log_end,
 			                               .output_cursor = rows[p].output_cursor,
-			                               .lag = progress_row_lag(&rows[p]),
-			                               .member = owners[p] };
+			                               .lag = progress_row_lag(&rows[p]) };
+		if (group.owners[p])
+			out->shards[p].member = *group.owners[p];
 		take_waiting(before ? &before->shards[p] : NULL, rows[p].meta.broker_ms,
 		             &out->shards[p]);
 		if (out->shards[p].lag &&
 		    (!out->waiting_ms || out->shards[p].waiting_ms < out->waiting_ms))
 			out->waiting_ms = out->shards[p].waiting_ms;
 		out->lag += out->shards[p].lag;
-		out->unowned += !owners[p].id.ptr;
+		out->unowned += !out->shards[p].member.id.ptr;
 	}
 	out->unused = out->unowned == out->count && (!before || before->unused);
 	/* The check reads the topic, so it is repeated only when an unused topic has grown. */

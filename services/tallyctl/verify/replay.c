@@ -262,10 +262,11 @@ static struct rc replay_fleet(struct replaying *r, const struct fleet *fleet, st
 
 /* ---- the prefix ------------------------------------------------------------------------ */
 
-static void count_key(void *self, struct str name)
+static struct rc count_key(void *self, struct str name)
 {
 	(void)name;
 	++*(uint64_t *)self;
+	return OK;
 }
 
 /* Nobody's keys: not the workers', and none that are there. */
@@ -285,7 +286,7 @@ static struct rc open_scratch(struct replaying *r, const char *prefix)
 	r->redis_options = r->run.session->redis_options;
 	r->redis_options.prefix = own;
 	r->scratch = redis_admin_new(&r->redis_options);
-	TRY(redis_admin_scan(r->scratch, count_key, &keys));
+	TRY(redis_admin_scan_names(r->scratch, STR(""), count_key, &keys));
 	if (keys)
 		return rc_fail(
 			RC_REFUSED,

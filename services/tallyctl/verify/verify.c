@@ -320,7 +320,7 @@ void audit_release(struct audit *a)
 
 /* ---- keys in Redis --------------------------------------------------------------- */
 
-static void take_name(void *self, struct str name)
+static struct rc take_name(void *self, struct str name)
 {
 	struct verify *v = self;
 	struct arena *arena = v->session->memory;
@@ -330,11 +330,12 @@ static void take_name(void *self, struct str name)
 	if (owner < 0) {
 		v->foreign += !str_starts(name, key_prefix(KEY_META)) &&
 		              !str_starts(name, key_prefix(KEY_ASOF)) && !str_eq_c(name, "store");
-		return;
+		return OK;
 	}
 	names = &v->names[owner];
 	LIST_APPEND(arena, *names, arena_str(arena, name));
 	names->digest += hash64(name);
+	return OK;
 }
 
 /* ---- the answer -------------------------------------------------------------------- */
@@ -524,7 +525,7 @@ static struct rc verify(struct verify *v)
 	                             (size_t)(v->list_most + 1) * sizeof(*v->differences));
 	v->session = invocation->session;
 	TRY(session_fleets(v->session, only, v->fleets, &count));
-	TRY(redis_admin_scan(v->session->redis, take_name, v));
+	TRY(redis_admin_scan_names(v->session->redis, STR(""), take_name, v));
 	TRY(begin_audits(v, count));
 	for (unsigned i = 0; i < count; i++)
 		TRY(fold_fleet(v->audits[i]));

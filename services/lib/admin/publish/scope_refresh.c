@@ -36,7 +36,7 @@ static void add_published(struct scope_refresh *refresh, struct str kind)
 }
 
 /* "sales:<kind>:<id>:<period>"; an id may have colons, a period has none. */
-static void add_key(void *self, struct str name)
+static struct rc add_key(void *self, struct str name)
 {
 	struct scope_refresh *refresh = self;
 	struct str first = str_split(&name, ':'), kind = str_split(&name, ':');
@@ -49,6 +49,7 @@ static void add_key(void *self, struct str name)
 	if ((str_eq(first, STR("sales")) || str_eq(first, STR("leads"))) && name.len > 1 &&
 	    str_list_has(&refresh->kinds, kind))
 		add_scope(refresh, kind, str_of(name.ptr, name.len - 1));
+	return OK;
 }
 
 /* Returns the scope kind that a rule or scorecard evaluates, or an absent text. */
@@ -103,7 +104,7 @@ static void find_scopes(struct scope_refresh *refresh)
 		                                         refresh->set->now_ms)));
 	}
 	if (refresh->kinds.count &&
-	    !rc_ok(redis_admin_scan(refresh->set->session->redis, add_key, refresh)))
+	    !rc_ok(redis_admin_scan_names(refresh->set->session->redis, STR(""), add_key, refresh)))
 		session_notify(
 			refresh->set->session,
 			"warning: unpublished scopes will be evaluated at their next sale: %s",
