@@ -210,9 +210,9 @@ static void hosts_are_local_or_not(void **state)
 			fail_msg("%s is not local", others[i]);
 	assert_false(api_host_is_local(str_of(NULL, 0)));
 	assert_true(web_host_is_loopback("127.0.0.1"));
-	assert_true(web_host_is_loopback("[::1]"));
+	assert_true(web_host_is_loopback("::1"));
 	assert_false(web_host_is_loopback("0.0.0.0"));
-	assert_false(web_host_is_loopback("[::]"));
+	assert_false(web_host_is_loopback("::"));
 	assert_false(web_host_is_loopback("192.0.2.1"));
 }
 

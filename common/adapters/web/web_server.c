@@ -66,7 +66,7 @@ struct connection {
 	bool said_all;             /* it may still listen */
 	struct buf head;           /* This is empty unless the body of a request is being read. */
 	struct http_body body;
-	FILE *file;                /* The unsent part of the response, or NULL. */
+	FILE *file; /* The unsent part of the response, or NULL. */
 	struct connection *before, *after;
 };
 
@@ -511,15 +511,7 @@ static struct rc resolve(const char *host, uint16_t port, struct addrinfo **out)
 	int failed;
 
 	snprintf(service, sizeof(service), "%u", (unsigned)port);
-	/* [::1] as in a URL. */
-	if (host[0] == '[' && host[strlen(host) - 1] == ']') {
-		char bare[256];
-
-		snprintf(bare, sizeof(bare), "%.*s", (int)strlen(host) - 2, host + 1);
-		failed = getaddrinfo(bare, service, &hints, out);
-	} else {
-		failed = getaddrinfo(host, service, &hints, out);
-	}
+	failed = getaddrinfo(host, service, &hints, out);
 	if (failed)
 		return rc_fail(RC_UNAVAILABLE, "http.address %s:%s: %s", host, service,
 		               gai_strerror(failed));
