@@ -406,17 +406,13 @@ static bool write_into(const char *path, struct str bytes)
 
 struct rc workbook_save(struct workbook *w, const char *path)
 {
-	struct buf bytes = { .arena = NULL };
+	SCOPED_BUF(bytes);
 	struct stat status;
-	struct rc rc;
+	struct rc rc = OK;
 	char *real;
 	bool done, exists;
 
-	rc = workbook_bytes(w, &bytes);
-	if (!rc_ok(rc)) {
-		buf_release(&bytes);
-		return rc;
-	}
+	TRY(workbook_bytes(w, &bytes));
 	if (strcmp(path, "-") == 0)
 		path = "/dev/stdout";
 	real = realpath(path, NULL);
@@ -430,6 +426,5 @@ struct rc workbook_save(struct workbook *w, const char *path)
 	if (!done)
 		rc = rc_fail(RC_IO, "cannot write %s: %s", path, strerror(errno));
 	free(real);
-	buf_release(&bytes);
 	return rc;
 }

@@ -50,8 +50,7 @@ static void worker_text(const struct worker *worker, struct buf *out)
 	buf_put_lit(out, "  outputs\n");
 	for (const struct output *const *output = worker->outputs; *output; output++)
 		buf_printf(out, "             %s to %s (%s%s)\n", (*output)->type, (*output)->topic,
-		           form_words((*output)->form),
-		           (*output)->compacted ? ", compacted" : "");
+		           form_words((*output)->form), (*output)->compacted ? ", compacted" : "");
 	buf_printf(out, "  refused  %s.dlq\n", worker->topic);
 }
 
@@ -74,20 +73,17 @@ static void worker_json(const struct worker *worker, struct json *j)
 	json_put_text(j, "topic", worker->topic);
 	json_put_bool(j, "internal", !worker->inputs);
 	json_put_i64(j, "logic_version", worker->logic_version);
-	json_name(j, "inputs");
-	json_open(j, '[');
+	json_put_open(j, "inputs", '[');
 	for (const struct input *input = worker->inputs; input && input->type; input++)
 		json_str(j, str_from_c(input->type));
 	for (const struct input *entry = worker->entries; entry && entry->type; entry++)
 		json_str(j, str_from_c(entry->type));
 	json_close(j, ']');
-	json_name(j, "entries"); /* of the inputs, those that come in blocks */
-	json_open(j, '[');
+	json_put_open(j, "entries", '['); /* of the inputs, those that come in blocks */
 	for (const struct input *entry = worker->entries; entry && entry->type; entry++)
 		json_str(j, str_from_c(entry->type));
 	json_close(j, ']');
-	json_name(j, "entities");
-	json_open(j, '[');
+	json_put_open(j, "entities", '[');
 	for (const struct entity *const *entity = worker->entities; *entity; entity++) {
 		json_open(j, '{');
 		json_put_text(j, "entity", (*entity)->name);
@@ -98,8 +94,7 @@ static void worker_json(const struct worker *worker, struct json *j)
 		json_close(j, '}');
 	}
 	json_close(j, ']');
-	json_name(j, "keys");
-	json_open(j, '[');
+	json_put_open(j, "keys", '[');
 	for (const struct redis_key *key = worker->keys; key && key->pattern; key++) {
 		json_open(j, '{');
 		json_put_text(j, "pattern", key->pattern);
@@ -108,8 +103,7 @@ static void worker_json(const struct worker *worker, struct json *j)
 		json_close(j, '}');
 	}
 	json_close(j, ']');
-	json_name(j, "outputs");
-	json_open(j, '[');
+	json_put_open(j, "outputs", '[');
 	for (const struct output *const *output = worker->outputs; *output; output++) {
 		json_open(j, '{');
 		json_put_text(j, "topic", (*output)->topic);
@@ -124,15 +118,12 @@ static void worker_json(const struct worker *worker, struct json *j)
 
 void describe_json(const struct worker *only, struct buf *out)
 {
-	struct json j = json_to(out);
+	struct json j = json_begin(out);
 
-	json_open(&j, '{');
-	json_name(&j, "workers");
-	json_open(&j, '[');
+	json_put_open(&j, "workers", '[');
 	for (int i = 0; workers[i]; i++)
 		if (!only || workers[i] == only)
 			worker_json(workers[i], &j);
 	json_close(&j, ']');
-	json_close(&j, '}');
-	buf_put_char(out, '\n');
+	json_end(&j);
 }

@@ -95,10 +95,9 @@ int board_fd(const struct board *board)
 
 void board_put(struct board *board, const struct snapshot *snapshot)
 {
-	uint64_t asked;
-	ssize_t n = read(board->fd, &asked, sizeof(asked));
+	eventfd_t asked;
 
-	(void)n;
+	(void)eventfd_read(board->fd, &asked);
 	pthread_mutex_lock(&board->lock);
 	copy(&board->newest, snapshot);
 	board->number++;
@@ -119,8 +118,7 @@ int64_t board_last_turn_ms(const struct board *board)
 void board_ask(struct board *board, int wait_ms, struct snapshot *out)
 {
 	struct timespec until;
-	uint64_t one = 1, number;
-	ssize_t n;
+	uint64_t number;
 
 	clock_gettime(CLOCK_MONOTONIC, &until);
 	until.tv_sec += wait_ms / 1000;
@@ -131,8 +129,7 @@ void board_ask(struct board *board, int wait_ms, struct snapshot *out)
 	}
 	pthread_mutex_lock(&board->lock);
 	number = board->number;
-	n = write(board->fd, &one, sizeof(one));
-	(void)n;
+	(void)eventfd_write(board->fd, 1);
 	while (board->number == number)
 		if (pthread_cond_timedwait(&board->put, &board->lock, &until) == ETIMEDOUT)
 			break;

@@ -5,14 +5,9 @@
  */
 #include "common/host/spelling.h"
 
+#include "common/base/compare.h"
+
 #define NAME_MOST 64
-
-static size_t least_of(size_t a, size_t b, size_t c)
-{
-	size_t least = a < b ? a : b;
-
-	return least < c ? least : c;
-}
 
 static size_t distance(struct str a, struct str b)
 {
@@ -27,8 +22,7 @@ static size_t distance(struct str a, struct str b)
 		for (size_t j = 0; j < b.len; j++) {
 			size_t above = row[j + 1];
 
-			row[j + 1] =
-				least_of(above + 1, row[j] + 1, diagonal + (a.ptr[i] != b.ptr[j]));
+			row[j + 1] = MIN(MIN(above, row[j]) + 1, diagonal + (a.ptr[i] != b.ptr[j]));
 			diagonal = above;
 		}
 	}

@@ -5,8 +5,6 @@
  */
 #include "common/adapters/web/http_head.h"
 
-#include <strings.h>
-
 enum {
 	MORE = 0,
 	DONE = 200,
@@ -32,11 +30,6 @@ static size_t head_length(struct str bytes)
 	return end ? (size_t)(end - bytes.ptr) + 4 : 0;
 }
 
-static bool same_word(struct str a, struct str b)
-{
-	return a.len == b.len && strncasecmp(a.ptr, b.ptr, a.len) == 0;
-}
-
 static struct str trim(struct str s)
 {
 	while (s.len && (s.ptr[0] == ' ' || s.ptr[0] == '\t'))
@@ -55,7 +48,7 @@ struct str http_list_next(struct str *list)
 static bool has_word(struct str list, struct str word)
 {
 	while (list.ptr)
-		if (same_word(trim(str_split(&list, ',')), word))
+		if (str_eq_ignoring_case(trim(str_split(&list, ',')), word))
 			return true;
 	return false;
 }
@@ -73,7 +66,7 @@ static bool has_gzip(struct str list)
 	while (list.ptr) {
 		struct str weight = str_split(&list, ',');
 
-		if (same_word(trim(str_split(&weight, ';')), STR("gzip")))
+		if (str_eq_ignoring_case(trim(str_split(&weight, ';')), STR("gzip")))
 			return !weight.ptr || is_above_0(weight);
 	}
 	return false;
@@ -108,7 +101,7 @@ struct str http_header(const struct http_head *head, const char *name)
 	struct str headers = head->headers, found, value;
 
 	while (http_header_next(&headers, &found, &value))
-		if (same_word(found, str_from_c(name)))
+		if (str_eq_ignoring_case(found, str_from_c(name)))
 			return value;
 	return str_of(NULL, 0);
 }
@@ -116,7 +109,7 @@ struct str http_header(const struct http_head *head, const char *name)
 bool http_media_type_is(struct str content_type, const char *media_type)
 {
 	return content_type.ptr &&
-	       same_word(trim(str_split(&content_type, ';')), str_from_c(media_type));
+	       str_eq_ignoring_case(trim(str_split(&content_type, ';')), str_from_c(media_type));
 }
 
 /* "http://host/path" is as good as "/path" with the header (RFC 9112, 3.2.2). */
@@ -187,9 +180,9 @@ static int check_framing(const struct framing *framing, struct http_head *head)
 	if (encoding.ptr && (digits.ptr || framing->http_1_0))
 		return BAD;
 	head->content_length = (size_t)length;
-	head->chunked = same_word(encoding, STR("chunked"));
-	head->gzip = same_word(head->content_encoding, STR("gzip")) ||
-	             same_word(head->content_encoding, STR("x-gzip"));
+	head->chunked = str_eq_ignoring_case(encoding, STR("chunked"));
+	head->gzip = str_eq_ignoring_case(head->content_encoding, STR("gzip")) ||
+	             str_eq_ignoring_case(head->content_encoding, STR("x-gzip"));
 	return encoding.ptr && !head->chunked ? LENGTH : DONE;
 }
 
@@ -201,37 +194,37 @@ static int read_header(struct str line, struct http_head *head, struct framing *
 	if (colon == 0 || colon == line.len || line.ptr[0] == ' ' || line.ptr[0] == '\t' ||
 	    line.ptr[colon - 1] == ' ' || line.ptr[colon - 1] == '\t')
 		return BAD;
-	if (same_word(name, STR("transfer-encoding")))
+	if (str_eq_ignoring_case(name, STR("transfer-encoding")))
 		return keep_once(&framing->transfer_encoding, value);
-	if (same_word(name, STR("content-length")))
+	if (str_eq_ignoring_case(name, STR("content-length")))
 		return keep_once(&framing->content_length, value);
-	if (same_word(name, STR("host")))
+	if (str_eq_ignoring_case(name, STR("host")))
 		return keep_once(&head->host, value);
-	if (same_word(name, STR("authorization")))
+	if (str_eq_ignoring_case(name, STR("authorization")))
 		return keep_once(&head->authorization, value);
-	if (same_word(name, STR("if-none-match")))
+	if (str_eq_ignoring_case(name, STR("if-none-match")))
 		return keep_once(&head->if_none_match, value);
-	if (same_word(name, STR("last-event-id")))
+	if (str_eq_ignoring_case(name, STR("last-event-id")))
 		return keep_once(&head->last_event_id, value);
-	if (same_word(name, STR("x-tallyworks-proxy-secret")))
+	if (str_eq_ignoring_case(name, STR("x-tallyworks-proxy-secret")))
 		return keep_once(&head->proxy_secret, value);
-	if (same_word(name, STR("x-tallyworks-user")))
+	if (str_eq_ignoring_case(name, STR("x-tallyworks-user")))
 		return keep_once(&head->user, value);
-	if (same_word(name, STR("x-tallyworks-groups")))
+	if (str_eq_ignoring_case(name, STR("x-tallyworks-groups")))
 		return keep_once(&head->groups, value);
-	if (same_word(name, STR("sec-fetch-site")))
+	if (str_eq_ignoring_case(name, STR("sec-fetch-site")))
 		return keep_once(&head->fetch_site, value);
-	if (same_word(name, STR("x-requested-with")))
+	if (str_eq_ignoring_case(name, STR("x-requested-with")))
 		head->requested_with = value;
-	if (same_word(name, STR("content-type")))
+	if (str_eq_ignoring_case(name, STR("content-type")))
 		head->content_type = value;
-	if (same_word(name, STR("content-encoding")))
+	if (str_eq_ignoring_case(name, STR("content-encoding")))
 		head->content_encoding = value;
-	if (same_word(name, STR("expect")))
-		head->expects_leave = same_word(value, STR("100-continue"));
-	if (same_word(name, STR("accept-encoding")))
+	if (str_eq_ignoring_case(name, STR("expect")))
+		head->expects_leave = str_eq_ignoring_case(value, STR("100-continue"));
+	if (str_eq_ignoring_case(name, STR("accept-encoding")))
 		head->takes_gzip = has_gzip(value);
-	if (same_word(name, STR("connection"))) {
+	if (str_eq_ignoring_case(name, STR("connection"))) {
 		if (has_word(value, STR("close")))
 			head->keep_alive = false;
 		else if (has_word(value, STR("keep-alive")))
@@ -273,10 +266,8 @@ bool http_tag_matches(struct str if_none_match, struct str tag)
 	struct str rest = if_none_match;
 
 	while (rest.ptr) {
-		struct str one = trim(str_split(&rest, ','));
+		struct str one = str_without_prefix(http_list_next(&rest), STR("W/"));
 
-		if (str_starts(one, STR("W/")))
-			one = str_from(one, 2);
 		if (str_eq(one, tag) || str_eq(one, STR("*")))
 			return true;
 	}

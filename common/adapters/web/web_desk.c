@@ -259,10 +259,9 @@ void web_desk_tell_all(struct web_desk *desk, struct str bytes)
 struct web_errand *web_desk_take(struct web_desk *desk)
 {
 	struct web_errand *list;
-	uint64_t count;
-	ssize_t n = read(desk->fd, &count, sizeof(count));
+	eventfd_t count;
 
-	(void)n;
+	(void)eventfd_read(desk->fd, &count);
 	pthread_mutex_lock(&desk->lock);
 	list = desk->done;
 	desk->done = NULL;
@@ -273,8 +272,5 @@ struct web_errand *web_desk_take(struct web_desk *desk)
 
 void web_desk_wake(struct web_desk *desk)
 {
-	uint64_t one = 1;
-	ssize_t n = write(desk->fd, &one, sizeof(one));
-
-	(void)n;
+	(void)eventfd_write(desk->fd, 1);
 }
