@@ -10,6 +10,7 @@
 #include "services/leads/outputs.h"
 #include "services/leads/rules.h"
 #include "services/shared/features.h"
+#include "services/shared/fold.h"
 
 static const struct lead_figures one_assignment = { .leads_assigned = 1 };
 static const struct lead_figures one_return = { .leads_returned = 1 };
@@ -50,7 +51,7 @@ void assignment_request(const struct customer_context *ctx, struct turn turn)
 		turn.had.items = &placeholder; /* The list must be encoded as empty, not omitted. */
 	turn.customer_key = ctx->customer_key;
 	turn.time_ms = ctx->now_ms;
-	turn.cause = prospect_cause(ctx);
+	turn.cause = event_place(ctx->event, ctx->out);
 	effects_entry(ctx->out, &leads_turns, arena_join(effects_arena(ctx->out), key, 2), &turn);
 }
 
@@ -86,13 +87,10 @@ static void remember_owner(const struct customer_context *ctx, struct prospect_l
 
 void lead_unassign(const struct customer_context *ctx, struct prospect_lead *lead)
 {
-	struct subject subject;
-
 	lead->state = STR("open");
 	lead->payee_id = str_of(NULL, 0);
 	lead->internal.has_by_rota = lead->internal.by_rota = false;
-	subject = lead_subject(lead);
-	deadline_start(ctx, &subject, STEP_ASSIGN);
+	deadline_start(ctx, lead_subject(lead), STEP_ASSIGN);
 	open_leads_update(ctx, lead);
 	request_owner(ctx, lead);
 }
@@ -100,11 +98,9 @@ void lead_unassign(const struct customer_context *ctx, struct prospect_lead *lea
 /* Stops the deadlines of the current owner. */
 static void release_owner(const struct customer_context *ctx, struct prospect_lead *lead)
 {
-	struct subject subject = lead_subject(lead);
-
-	deadline_stop(ctx, &subject, STEP_ACCEPT);
-	deadline_stop(ctx, &subject, STEP_TOUCH);
-	deadline_stop(ctx, &subject, STEP_FOLLOW);
+	deadline_stop(ctx, lead_subject(lead), STEP_ACCEPT);
+	deadline_stop(ctx, lead_subject(lead), STEP_TOUCH);
+	deadline_stop(ctx, lead_subject(lead), STEP_FOLLOW);
 }
 
 static void set_owner(const struct customer_context *ctx, struct prospect_lead *lead,
@@ -122,15 +118,12 @@ static void set_owner(const struct customer_context *ctx, struct prospect_lead *
 void lead_assign(const struct customer_context *ctx, struct prospect_lead *lead,
                  struct str payee_id, int64_t time_ms, bool by_rota)
 {
-	struct subject subject;
-
 	release_owner(ctx, lead);
 	lead->state = STR("assigned");
 	set_owner(ctx, lead, payee_id, time_ms, by_rota);
-	subject = lead_subject(lead);
-	deadline_met(ctx, &subject, STEP_ASSIGN);
-	deadline_start(ctx, &subject, STEP_ACCEPT);
-	deadline_start(ctx, &subject, STEP_TOUCH);
+	deadline_met(ctx, lead_subject(lead), STEP_ASSIGN);
+	deadline_start(ctx, lead_subject(lead), STEP_ACCEPT);
+	deadline_start(ctx, lead_subject(lead), STEP_TOUCH);
 	open_leads_update(ctx, lead);
 }
 

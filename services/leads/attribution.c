@@ -41,18 +41,11 @@ static void read_span(struct str customer_key, int64_t at_ms, struct reads *read
 	reads_add(reads, &attribution_entity, reads_join(reads, id, 3));
 }
 
-/* The limit keeps the square within three digits of LIFT_SQUARES_BASE. */
-static int64_t limited(int64_t revenue_minor)
-{
-	if (revenue_minor > LIMIT_AMOUNT)
-		return LIMIT_AMOUNT;
-	return MAX(revenue_minor, -LIMIT_AMOUNT);
-}
-
 /* Adds the customer to the group's sums, or with a sign of -1 removes the customer. */
 static void count_window(const struct attribution_window *window, int64_t sign, struct effects *out)
 {
-	int64_t revenue_minor = limited(window->revenue_minor);
+	/* The limit keeps the square within three digits of LIFT_SQUARES_BASE. */
+	int64_t revenue_minor = MAX(-LIMIT_AMOUNT, MIN(window->revenue_minor, LIMIT_AMOUNT));
 	money_wide square = (money_wide)revenue_minor * revenue_minor;
 	struct lift_group change = {
 		.customers = sign,

@@ -59,16 +59,6 @@ static int purchase_cmp(const void *one, const void *other)
 	return str_cmp(a->order_id, b->order_id);
 }
 
-/* Returns the index of the order, or list->count if it is not listed. */
-static uint32_t find(const struct buyer_purchase_list *list, struct str order_id)
-{
-	uint32_t i = 0;
-
-	while (i < list->count && !str_eq(list->items[i].order_id, order_id))
-		i++;
-	return i;
-}
-
 /* A purchase after the first unlisted one stays unlisted even if the list has space, because the
  * list must contain the earliest purchases. */
 static bool is_unlisted(const struct buyer *buyer, const struct buyer_purchase *purchase)
@@ -165,14 +155,14 @@ struct verdict buyer_on_purchase(const struct event *event, struct view *view,
 {
 	const struct purchase *change = event->data;
 	const struct buyer_context b = { view_at(view, 0), view, out };
-	uint32_t at;
+	struct str order_id = (change->has_now ? &change->now : &change->was)->order_id;
+	const struct buyer_purchase *listed = FIND_BY(b.buyer->purchases, order_id, order_id);
 
 	(void)ref;
 	if (!change->has_was && !change->has_now)
 		return REJECT(REASON_MISSING_FIELD, "/now");
-	at = find(&b.buyer->purchases, (change->has_now ? &change->now : &change->was)->order_id);
-	if (at < b.buyer->purchases.count)
-		remove_listed(&b, at);
+	if (listed)
+		remove_listed(&b, (uint32_t)(listed - b.buyer->purchases.items));
 	else if (change->has_was && is_unlisted(b.buyer, &change->was))
 		remove_unlisted(&b, &change->was);
 	else if (!change->has_now)

@@ -7,13 +7,11 @@
 #include "services/leads/listing.h"
 #include "services/leads/rules.h"
 
-static void count_for(const struct customer_context *ctx,
-                      const struct prospect_complaint *complaint, int64_t time_ms,
-                      const struct lead_figures *change)
+static void count_for(const struct customer_context *ctx, struct prospect_complaint *complaint,
+                      int64_t time_ms, const struct lead_figures *change)
 {
-	struct prospect_scope scope = { .channel_id = complaint->channel_id };
+	struct prospect_scope scope = subject_scope(ctx, complaint_subject(complaint), time_ms);
 
-	scope = scope_at(ctx, &scope, complaint->payee_id, time_ms);
 	scope_count(ctx, &scope, change);
 }
 
@@ -23,7 +21,6 @@ struct verdict on_complaint_opened(struct customer_context *ctx, const struct ev
 	struct prospect_complaint *complaint =
 		customer_item_find(ctx, ITEM_COMPLAINT, opened->complaint_id);
 	int64_t opening = opening_digest(event, &complaint_opened_type);
-	struct subject subject;
 
 	if (complaint)
 		return check_second_opening(complaint->internal.opened, opening,
@@ -42,9 +39,8 @@ struct verdict on_complaint_opened(struct customer_context *ctx, const struct ev
 	complaint->order_id = prospect_keep(ctx, opened->order_id);
 	complaint->opened_ms = event->time_ms;
 	count_for(ctx, complaint, event->time_ms, &(struct lead_figures){ .complaints = 1 });
-	subject = complaint_subject(complaint);
-	deadline_start(ctx, &subject, STEP_REPLY);
-	deadline_start(ctx, &subject, STEP_RESOLVE);
+	deadline_start(ctx, complaint_subject(complaint), STEP_REPLY);
+	deadline_start(ctx, complaint_subject(complaint), STEP_RESOLVE);
 	customer_complaint_opened(ctx);
 	return APPLY;
 }
@@ -54,15 +50,13 @@ struct verdict on_complaint_replied(struct customer_context *ctx, const struct e
 	const struct complaint_replied *replied = event->data;
 	struct prospect_complaint *complaint =
 		customer_item_find(ctx, ITEM_COMPLAINT, replied->complaint_id);
-	struct subject subject;
 
 	if (!complaint)
 		return HOLD_FOR("/data/complaint_id");
 	if (!customer_item_is(complaint, STR("open")))
 		return SKIP("resolved before");
 	time_latest(&complaint->has_replied_ms, &complaint->replied_ms, event->time_ms);
-	subject = complaint_subject(complaint);
-	deadline_met(ctx, &subject, STEP_REPLY);
+	deadline_met(ctx, complaint_subject(complaint), STEP_REPLY);
 	return APPLY;
 }
 
@@ -72,7 +66,6 @@ struct verdict on_complaint_resolved(struct customer_context *ctx, const struct 
 	const struct complaint_resolved *resolved = event->data;
 	struct prospect_complaint *complaint =
 		customer_item_find(ctx, ITEM_COMPLAINT, resolved->complaint_id);
-	struct subject subject;
 
 	if (!complaint)
 		return HOLD_FOR("/data/complaint_id");
@@ -91,9 +84,8 @@ struct verdict on_complaint_resolved(struct customer_context *ctx, const struct 
 	complaint->resolved_ms = event->time_ms;
 	count_for(ctx, complaint, event->time_ms,
 	          &(struct lead_figures){ .complaints_resolved = 1 });
-	subject = complaint_subject(complaint);
-	deadline_met(ctx, &subject, STEP_REPLY);
-	deadline_met(ctx, &subject, STEP_RESOLVE);
+	deadline_met(ctx, complaint_subject(complaint), STEP_REPLY);
+	deadline_met(ctx, complaint_subject(complaint), STEP_RESOLVE);
 	customer_complaint_resolved(ctx);
 	return APPLY;
 }

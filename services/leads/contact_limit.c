@@ -49,17 +49,15 @@ static struct str other_offer(const struct policy_defined_conflict *rule, struct
 static void check_conflict(const struct request *r, const struct policy_defined_conflict *rule,
                            struct contact_suppressed *why)
 {
-	const struct customer_contact_list *all = &r->ctx->customer->contacts;
 	struct str other_id = other_offer(rule, r->requested->offer_id);
 	int64_t end_ms;
 
-	for (uint32_t i = 0; other_id.ptr && i < all->count; i++) {
-		const struct customer_contact *contact = &all->items[i];
-
+	if (!other_id.ptr)
+		return;
+	FOR_EACH (const struct customer_contact, contact, r->ctx->customer->contacts)
 		if (contact->offer_id.ptr && str_eq(contact->offer_id, other_id) &&
 		    is_within(r, contact, rule->days, &end_ms) && suppression_extend(why, end_ms))
 			name_rule(r, rule->rule_id, why);
-	}
 }
 
 bool limit_conflict(const struct request *r, struct contact_suppressed *why)

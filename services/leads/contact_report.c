@@ -174,16 +174,14 @@ static void set_reaction(const struct customer_context *ctx, struct str campaign
 	int64_t latest_ms = INT64_MIN, score = 0;
 
 	FOR_EACH (const struct customer_contact, contact, ctx->customer->contacts) {
-		const struct customer_outcome_list *reported = &contact->outcomes;
-
 		if (!str_eq(contact->campaign_id, campaign_id))
 			continue;
-		for (uint32_t o = 0; o < reported->count; o++) {
-			const struct outcome *outcome = outcome_find(reported->items[o].outcome);
+		FOR_EACH (const struct customer_outcome, reported, contact->outcomes) {
+			const struct outcome *outcome = outcome_find(reported->outcome);
 
-			if (!outcome->score || reported->items[o].time_ms < latest_ms)
+			if (!outcome->score || reported->time_ms < latest_ms)
 				continue;
-			latest_ms = reported->items[o].time_ms;
+			latest_ms = reported->time_ms;
 			score = outcome->score;
 		}
 	}
@@ -192,16 +190,6 @@ static void set_reaction(const struct customer_context *ctx, struct str campaign
 		                  arena_join(effects_arena(ctx->out),
 		                             (struct str[]){ STR("reactions:"), campaign_id }, 2),
 		                  ctx->customer_key, score);
-}
-
-/* Returns the earlier report of the same outcome, or NULL. */
-static struct customer_outcome *find_reported(const struct customer_contact *contact,
-                                              const struct outcome *outcome)
-{
-	for (uint32_t i = 0; contact && i < contact->outcomes.count; i++)
-		if (str_eq(contact->outcomes.items[i].outcome, outcome->name))
-			return &contact->outcomes.items[i];
-	return NULL;
 }
 
 /* Any outcome proves that the contact was sent. */
@@ -237,22 +225,14 @@ static bool implies_listing(const struct event *event, const struct customer_con
 	return change->list.ptr;
 }
 
-static void apply_listing(const struct customer_context *ctx, struct customer_listing *listing)
-{
-	if (listing_check(ctx, listing).kind != VERDICT_APPLY)
-		return;
-	listing_put(ctx, listing);
-	if (str_eq(listing->list, STR("opt_out")))
-		listing_withdraw_contacts(ctx);
-}
-
 /* A complaint or opt-out applies even if the contact is unknown, or if it is reported again with a
  * later time. */
 struct verdict on_contact_outcome(struct customer_context *ctx, const struct event *event)
 {
 	const struct outcome *outcome = outcome_find(str_from(event->type, strlen("contact.")));
 	struct customer_contact *contact = find(ctx, event);
-	struct customer_outcome *reported = find_reported(contact, outcome);
+	struct customer_outcome *reported =
+		contact ? FIND_BY(contact->outcomes, outcome, outcome->name) : NULL;
 	struct customer_listing listing;
 	bool changes_list = implies_listing(event, contact, outcome, &listing);
 
@@ -278,6 +258,6 @@ struct verdict on_contact_outcome(struct customer_context *ctx, const struct eve
 	if (contact)
 		set_reaction(ctx, contact->campaign_id);
 	if (changes_list)
-		apply_listing(ctx, &listing);
+		listing_change(ctx, &listing);
 	return APPLY;
 }

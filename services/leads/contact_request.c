@@ -109,11 +109,6 @@ static bool is_from_campaigns(const struct event *event)
 	return str_eq(event->source, STR("/tallyworks/campaigns"));
 }
 
-static int64_t earlier(int64_t a_ms, int64_t b_ms)
-{
-	return a_ms < b_ms ? a_ms : b_ms;
-}
-
 /* The permission ends no later than the campaign, or the start of quiet hours. */
 static int64_t permission_expires_ms(const struct customer_context *ctx,
                                      const struct contact_requested *requested,
@@ -121,10 +116,9 @@ static int64_t permission_expires_ms(const struct customer_context *ctx,
 {
 	int64_t expires_ms =
 		requested->has_expires_ms ? requested->expires_ms : time_ms + MS_PER_DAY;
+	int64_t quiet_ms = quiet_next_ms(policy, reference_zone(ctx->ref, time_ms), time_ms);
 
-	expires_ms = earlier(expires_ms, requested->ends_ms);
-	return earlier(expires_ms,
-	               quiet_next_ms(policy, reference_zone(ctx->ref, time_ms), time_ms));
+	return MIN(expires_ms, MIN(requested->ends_ms, quiet_ms));
 }
 
 static struct verdict check_repeated(const struct customer_contact *known,

@@ -47,11 +47,6 @@ struct str prospect_keep(const struct customer_context *ctx, struct str text)
 	return view_keep(ctx->view, 0, text);
 }
 
-struct str prospect_cause(const struct customer_context *ctx)
-{
-	return event_place(ctx->event, ctx->out);
-}
-
 bool person_is_known(const struct customer_context *ctx, const struct event *event,
                      struct str payee_id)
 {

@@ -41,8 +41,6 @@ struct verdict customer_check_envelope(const struct event *, int64_t earliest_ms
 /* These copy a string into the prospect document and the history document, respectively. */
 struct str prospect_keep(const struct customer_context *, struct str);
 struct str customer_keep(const struct customer_context *, struct str);
-/* Returns the event's position in the log, such as "leads/3/1234". */
-struct str prospect_cause(const struct customer_context *);
 /* Returns whether the ID is absent, or names a person who is active at the event's time. */
 bool person_is_known(const struct customer_context *, const struct event *, struct str payee_id);
 /* Records the arrival of a lead or visit that did not come from a partner. */

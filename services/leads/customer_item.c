@@ -170,7 +170,7 @@ static void *find_stored(struct view *view, enum customer_item_kind kind, struct
 	return item;
 }
 
-static void *find_anywhere(struct view *view, enum customer_item_kind kind, struct str id)
+const void *customer_item_peek(struct view *view, enum customer_item_kind kind, struct str id)
 {
 	void *item = find_listed(view, kind, id);
 
@@ -253,9 +253,10 @@ struct item_ids customer_item_ids(const struct record_type *type, const void *da
 /* An event about a visit or an opportunity also affects the lead of that item. */
 static struct item_ids with_lead(struct view *view, struct item_ids ids)
 {
-	const struct prospect_visit *visit = find_anywhere(view, ITEM_VISIT, ids.of[ITEM_VISIT]);
+	const struct prospect_visit *visit =
+		customer_item_peek(view, ITEM_VISIT, ids.of[ITEM_VISIT]);
 	const struct prospect_opportunity *opportunity =
-		find_anywhere(view, ITEM_OPPORTUNITY, ids.of[ITEM_OPPORTUNITY]);
+		customer_item_peek(view, ITEM_OPPORTUNITY, ids.of[ITEM_OPPORTUNITY]);
 
 	if (visit)
 		ids.of[ITEM_LEAD] = visit->lead_id;
@@ -340,12 +341,6 @@ void *customer_item_find(const struct customer_context *ctx, enum customer_item_
 	return find_listed(ctx->view, kind, id);
 }
 
-const void *customer_item_peek(const struct customer_context *ctx, enum customer_item_kind kind,
-                               struct str id)
-{
-	return find_anywhere(ctx->view, kind, id);
-}
-
 bool customer_item_can_add(const struct customer_context *ctx, enum customer_item_kind kind)
 {
 	uint32_t count = list_of(ctx->view, kind)->count, staying = count;
@@ -362,9 +357,8 @@ void *customer_item_add(const struct customer_context *ctx, enum customer_item_k
                         struct str id, struct str state)
 {
 	struct list *list = list_of(ctx->view, kind);
-	struct item_head *item;
+	struct item_head *item = view_push(ctx->view, 0, list, kinds[kind].type->size);
 
-	item = view_push(ctx->view, 0, list, kinds[kind].type->size);
 	item->id = prospect_keep(ctx, id);
 	item->state = state;
 	return item;

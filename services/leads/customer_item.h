@@ -36,8 +36,7 @@ extern const struct entity stored_item_entity;
 /* Returns the item, or NULL if it does not exist or the ID is absent. */
 void *customer_item_find(const struct customer_context *, enum customer_item_kind, struct str id);
 /* Does the same for a handler that only reads, and runs without customer_items_load(). */
-const void *customer_item_peek(const struct customer_context *, enum customer_item_kind,
-                               struct str id);
+const void *customer_item_peek(struct view *, enum customer_item_kind, struct str id);
 bool customer_item_can_add(const struct customer_context *, enum customer_item_kind);
 /* Appends an item. The caller must have checked customer_item_can_add(). */
 void *customer_item_add(const struct customer_context *, enum customer_item_kind, struct str id,

@@ -17,68 +17,70 @@ static const struct str steps[] = {
 
 struct subject lead_subject(struct prospect_lead *lead)
 {
-	return (struct subject){ .lead = lead,
-		                 .deadlines = &lead->deadlines,
-		                 .alert = STR("lead_sla"),
-		                 .label = STR("lead_id"),
-		                 .id = lead->lead_id,
-		                 .payee_id = lead->payee_id,
-		                 .region_id =
-		                         lead->payee_id.ptr ? str_of(NULL, 0) : lead->region_id,
-		                 .scope = lead_scope(lead) };
+	return (struct subject){ .lead = lead };
 }
 
 struct subject complaint_subject(struct prospect_complaint *complaint)
 {
-	return (struct subject){ .deadlines = &complaint->deadlines,
-		                 .alert = STR("complaint_sla"),
-		                 .label = STR("complaint_id"),
-		                 .id = complaint->complaint_id,
-		                 .payee_id = complaint->payee_id,
-		                 .scope = { .channel_id = complaint->channel_id } };
+	return (struct subject){ .complaint = complaint };
 }
 
-static struct prospect_deadline *find(const struct subject *subject, enum step step)
+static struct prospect_deadline_list *deadlines_of(struct subject subject)
 {
-	return FIND_BY(*subject->deadlines, step, steps[step]);
+	return subject.lead ? &subject.lead->deadlines : &subject.complaint->deadlines;
 }
 
-static void drop(const struct subject *subject, struct prospect_deadline *deadline)
+struct prospect_scope subject_scope(const struct customer_context *ctx, struct subject subject,
+                                    int64_t at_ms)
 {
-	LIST_REMOVE(subject->deadlines, (uint32_t)(deadline - subject->deadlines->items));
+	const struct prospect_lead *lead = subject.lead;
+	struct prospect_scope named =
+		lead ? lead_scope(lead)
+		     : (struct prospect_scope){ .channel_id = subject.complaint->channel_id };
+
+	return scope_at(ctx, &named, lead ? lead->payee_id : subject.complaint->payee_id, at_ms);
+}
+
+static struct prospect_deadline *find(struct subject subject, enum step step)
+{
+	return FIND_BY(*deadlines_of(subject), step, steps[step]);
 }
 
 /* ---- signals and aggregates ------------------------------------------------- */
 
-static void signal_level(const struct customer_context *ctx, const struct subject *subject,
+static void signal_level(const struct customer_context *ctx, struct subject subject,
                          struct str step, struct str level)
 {
-	struct signal_label labels[] = { { subject->label, subject->id }, { STR("step"), step } };
+	const struct prospect_lead *lead = subject.lead;
+	struct signal_label labels[] = { { lead ? STR("lead_id") : STR("complaint_id"),
+		                           lead ? lead->lead_id : subject.complaint->complaint_id },
+		                         { STR("step"), step } };
+	struct signal signal = { .name = lead ? STR("lead_sla") : STR("complaint_sla"),
+		                 .labels = { labels, 2, 2 },
+		                 .level = level,
+		                 .payee_id = lead ? lead->payee_id : subject.complaint->payee_id };
 
-	rules_of(ctx->ref)->send_signal(ctx, (struct signal){ .name = subject->alert,
-	                                                      .labels = { labels, 2, 2 },
-	                                                      .level = level,
-	                                                      .payee_id = subject->payee_id,
-	                                                      .region_id = subject->region_id });
+	if (lead && !lead->payee_id.ptr)
+		signal.region_id = lead->region_id;
+	rules_of(ctx->ref)->send_signal(ctx, signal);
 }
 
-void deadline_count_outcome(const struct customer_context *ctx, const struct subject *subject,
+void deadline_count_outcome(const struct customer_context *ctx, struct subject subject,
                             int64_t due_ms, const struct lead_figures *outcome)
 {
 	struct prospect_scope scope;
 
-	if (subject->lead) {
-		lead_count(ctx, subject->lead, subject->payee_id, due_ms, outcome);
+	if (subject.lead) {
+		lead_count(ctx, subject.lead, subject.lead->payee_id, due_ms, outcome);
 		return;
 	}
-	scope = scope_at(ctx, &subject->scope, subject->payee_id, due_ms);
+	scope = subject_scope(ctx, subject, due_ms);
 	scope_count(ctx, &scope, outcome);
 }
 
 /* ---- clocks ------------------------------------------------------------------ */
 
-void deadline_start(const struct customer_context *ctx, const struct subject *subject,
-                    enum step step)
+void deadline_start(const struct customer_context *ctx, struct subject subject, enum step step)
 {
 	struct countdown countdown = countdown_for_step(ctx->ref, steps[step], ctx->now_ms);
 	struct prospect_deadline *deadline;
@@ -88,23 +90,22 @@ void deadline_start(const struct customer_context *ctx, const struct subject *su
 		return;
 	deadline = find(subject, step);
 	if (!deadline)
-		deadline = VIEW_PUSH(ctx->view, 0, subject->deadlines);
+		deadline = VIEW_PUSH(ctx->view, 0, deadlines_of(subject));
 	deadline->step = steps[step];
 	deadline->has_warning_ms = deadline->has_due_ms = true;
 	deadline->warning_ms = countdown.warning_ms;
 	deadline->due_ms = countdown.due_ms;
 }
 
-void deadline_end(const struct customer_context *ctx, const struct subject *subject,
+void deadline_end(const struct customer_context *ctx, struct subject subject,
                   struct prospect_deadline *deadline)
 {
 	if (deadline->level.ptr)
 		signal_level(ctx, subject, deadline->step, STR("none"));
-	drop(subject, deadline);
+	LIST_REMOVE(deadlines_of(subject), (uint32_t)(deadline - deadlines_of(subject)->items));
 }
 
-void deadline_stop(const struct customer_context *ctx, const struct subject *subject,
-                   enum step step)
+void deadline_stop(const struct customer_context *ctx, struct subject subject, enum step step)
 {
 	struct prospect_deadline *deadline = find(subject, step);
 
@@ -115,7 +116,7 @@ void deadline_stop(const struct customer_context *ctx, const struct subject *sub
 	rules_of(ctx->ref)->end_deadline(ctx, subject, deadline);
 }
 
-void deadline_met(const struct customer_context *ctx, const struct subject *subject, enum step step)
+void deadline_met(const struct customer_context *ctx, struct subject subject, enum step step)
 {
 	struct prospect_deadline *deadline = find(subject, step);
 
@@ -124,17 +125,15 @@ void deadline_met(const struct customer_context *ctx, const struct subject *subj
 	if (deadline->has_due_ms && step != STEP_FOLLOW)
 		rules_of(ctx->ref)->count_outcome(ctx, subject, deadline->due_ms,
 		                                  &(struct lead_figures){ .sla_met = 1 });
-	if (deadline->level.ptr)
-		signal_level(ctx, subject, steps[step], STR("none"));
-	drop(subject, deadline);
+	deadline_end(ctx, subject, deadline);
 }
 
-void deadline_end_all(const struct customer_context *ctx, const struct subject *subject)
+void deadline_end_all(const struct customer_context *ctx, struct subject subject)
 {
-	for (uint32_t i = 0; i < subject->deadlines->count; i++)
-		if (subject->deadlines->items[i].level.ptr)
-			signal_level(ctx, subject, subject->deadlines->items[i].step, STR("none"));
-	*subject->deadlines = (struct prospect_deadline_list){ 0 };
+	FOR_EACH (const struct prospect_deadline, deadline, *deadlines_of(subject))
+		if (deadline->level.ptr)
+			signal_level(ctx, subject, deadline->step, STR("none"));
+	*deadlines_of(subject) = (struct prospect_deadline_list){ 0 };
 }
 
 /* ---- expiry ----------------------------------------------------------------- */
@@ -147,31 +146,21 @@ static int64_t next_of(const struct prospect_deadline *deadline)
 	return deadline->has_due_ms ? deadline->due_ms : 0;
 }
 
-static const struct prospect_deadline *first_of(const struct prospect_deadline_list *list,
-                                                const struct prospect_deadline *first)
-{
-	for (uint32_t i = 0; i < list->count; i++) {
-		int64_t next_ms = next_of(&list->items[i]);
-
-		if (next_ms && (!first || next_ms < next_of(first)))
-			first = &list->items[i];
-	}
-	return first;
-}
-
 int64_t deadlines_due_ms(const struct prospect *prospect)
 {
-	const struct prospect_deadline *first = NULL;
+	int64_t due_ms = 0;
 
-	for (uint32_t i = 0; i < prospect->leads.count; i++)
-		first = first_of(&prospect->leads.items[i].deadlines, first);
-	for (uint32_t i = 0; i < prospect->complaints.count; i++)
-		first = first_of(&prospect->complaints.items[i].deadlines, first);
-	return first ? next_of(first) : 0;
+	FOR_EACH (const struct prospect_lead, lead, prospect->leads)
+		FOR_EACH (const struct prospect_deadline, deadline, lead->deadlines)
+			due_ms = earlier_timer(due_ms, next_of(deadline));
+	FOR_EACH (const struct prospect_complaint, complaint, prospect->complaints)
+		FOR_EACH (const struct prospect_deadline, deadline, complaint->deadlines)
+			due_ms = earlier_timer(due_ms, next_of(deadline));
+	return due_ms;
 }
 
 /* Signals the warning or, after it, the expiry. Returns true if the deadline is missed. */
-static bool escalate(const struct customer_context *ctx, const struct subject *subject,
+static bool escalate(const struct customer_context *ctx, struct subject subject,
                      struct prospect_deadline *deadline)
 {
 	bool missed = !deadline->has_warning_ms;
@@ -191,52 +180,29 @@ static bool escalate(const struct customer_context *ctx, const struct subject *s
 	return true;
 }
 
-/* Returns the first deadline that is due now, or NULL. */
-static struct prospect_deadline *due_now(const struct customer_context *ctx,
-                                         const struct prospect_deadline_list *list)
+/* Escalates the subject's first deadline that is due now. Returns false if there is none. */
+static bool escalate_first(const struct customer_context *ctx, struct subject subject,
+                           struct prospect_lead **neglected)
 {
-	for (uint32_t i = 0; i < list->count; i++)
-		if (next_of(&list->items[i]) == ctx->now_ms)
-			return &list->items[i];
-	return NULL;
-}
-
-static bool escalate_lead(const struct customer_context *ctx, struct prospect_lead *lead,
-                          struct prospect_lead **neglected)
-{
-	struct prospect_deadline *deadline = due_now(ctx, &lead->deadlines);
-	struct subject subject = lead_subject(lead);
-	bool returns_lead;
-
-	if (!deadline)
-		return false;
-	returns_lead = str_eq(deadline->step, steps[STEP_ACCEPT]) ||
-	               str_eq(deadline->step, steps[STEP_FOLLOW]);
-	if (escalate(ctx, &subject, deadline) && returns_lead)
-		*neglected = lead;
-	return true;
-}
-
-static bool escalate_complaint(const struct customer_context *ctx,
-                               struct prospect_complaint *complaint)
-{
-	struct prospect_deadline *deadline = due_now(ctx, &complaint->deadlines);
-	struct subject subject = complaint_subject(complaint);
-
-	if (deadline)
-		escalate(ctx, &subject, deadline);
-	return deadline;
+	FOR_EACH (struct prospect_deadline, deadline, *deadlines_of(subject)) {
+		if (next_of(deadline) != ctx->now_ms)
+			continue;
+		if (escalate(ctx, subject, deadline) &&
+		    (str_eq(deadline->step, steps[STEP_ACCEPT]) ||
+		     str_eq(deadline->step, steps[STEP_FOLLOW])))
+			*neglected = subject.lead;
+		return true;
+	}
+	return false;
 }
 
 bool deadline_escalate_due(const struct customer_context *ctx, struct prospect_lead **neglected)
 {
-	const struct prospect *prospect = ctx->prospect;
-
-	for (uint32_t i = 0; i < prospect->leads.count; i++)
-		if (escalate_lead(ctx, &prospect->leads.items[i], neglected))
+	FOR_EACH (struct prospect_lead, lead, ctx->prospect->leads)
+		if (escalate_first(ctx, lead_subject(lead), neglected))
 			return true;
-	for (uint32_t i = 0; i < prospect->complaints.count; i++)
-		if (escalate_complaint(ctx, &prospect->complaints.items[i]))
+	FOR_EACH (struct prospect_complaint, complaint, ctx->prospect->complaints)
+		if (escalate_first(ctx, complaint_subject(complaint), neglected))
 			return true;
 	return false;
 }

@@ -14,30 +14,27 @@
 
 enum step { STEP_ASSIGN, STEP_ACCEPT, STEP_TOUCH, STEP_FOLLOW, STEP_REPLY, STEP_RESOLVE };
 
-/* The lead or complaint that has the deadlines. */
+/* The lead or complaint that has the deadlines. The other pointer is NULL. */
 struct subject {
-	struct prospect_lead *lead; /* This is NULL for a complaint. */
-	struct prospect_deadline_list *deadlines;
-	struct str alert, label, id; /* "lead_sla", "lead_id", "l-1" */
-	struct str payee_id;
-	struct str region_id; /* This is set only for a lead without an owner. */
-	struct prospect_scope scope;
+	struct prospect_lead *lead;
+	struct prospect_complaint *complaint;
 };
 struct subject lead_subject(struct prospect_lead *);
 struct subject complaint_subject(struct prospect_complaint *);
+/* Returns the subject's scopes, including its owner's organizational units at this time. */
+struct prospect_scope subject_scope(const struct customer_context *, struct subject, int64_t at_ms);
 
-void deadline_start(const struct customer_context *, const struct subject *, enum step);
+void deadline_start(const struct customer_context *, struct subject, enum step);
 /* Completes the step. It counts as met if its clock was still running. */
-void deadline_met(const struct customer_context *, const struct subject *, enum step);
+void deadline_met(const struct customer_context *, struct subject, enum step);
 /* Cancels the deadline and its alert, without counting it as met or missed. */
-void deadline_stop(const struct customer_context *, const struct subject *, enum step);
-void deadline_end_all(const struct customer_context *, const struct subject *);
-/* Removes a stopped deadline and resolves its alert. */
-void deadline_end(const struct customer_context *, const struct subject *,
-                  struct prospect_deadline *);
+void deadline_stop(const struct customer_context *, struct subject, enum step);
+void deadline_end_all(const struct customer_context *, struct subject);
+/* Removes a stopped or met deadline and resolves its alert. */
+void deadline_end(const struct customer_context *, struct subject, struct prospect_deadline *);
 /* The outcome counts on the due date, in the organizational units of that time. */
-void deadline_count_outcome(const struct customer_context *, const struct subject *subject,
-                            int64_t due_ms, const struct lead_figures *outcome);
+void deadline_count_outcome(const struct customer_context *, struct subject, int64_t due_ms,
+                            const struct lead_figures *outcome);
 
 /* Returns the time of the next warning or expiry, or 0 if no clock is running. */
 int64_t deadlines_due_ms(const struct prospect *);

@@ -69,7 +69,7 @@ static void set_deadline(const struct customer_context *ctx, struct enquiry *enq
 		.alert = STR("enquiry_sla"),
 		.label = { STR("enquiry_id"), enquiry->enquiry_id },
 		.payee_id = enquiry->scope.payee_id,
-		.cause = prospect_cause(ctx),
+		.cause = event_place(ctx->event, ctx->out),
 		.now_ms = ctx->now_ms,
 		.view = ctx->view,
 		.out = ctx->out,

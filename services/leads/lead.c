@@ -102,7 +102,6 @@ struct verdict on_lead_accepted(struct customer_context *ctx, const struct event
 {
 	const struct lead_accepted *accepted = event->data;
 	struct prospect_lead *lead = find(ctx, accepted->lead_id);
-	struct subject subject;
 
 	if (!lead)
 		return HOLD_FOR("/data/lead_id");
@@ -118,8 +117,7 @@ struct verdict on_lead_accepted(struct customer_context *ctx, const struct event
 	lead->state = STR("working");
 	time_latest(&lead->has_accepted_ms, &lead->accepted_ms, event->time_ms);
 	open_leads_update(ctx, lead);
-	subject = lead_subject(lead);
-	deadline_met(ctx, &subject, STEP_ACCEPT);
+	deadline_met(ctx, lead_subject(lead), STEP_ACCEPT);
 	return APPLY;
 }
 
@@ -127,7 +125,6 @@ struct verdict on_lead_contacted(struct customer_context *ctx, const struct even
 {
 	const struct lead_contacted *contacted = event->data;
 	struct prospect_lead *lead = find(ctx, contacted->lead_id);
-	struct subject subject;
 
 	if (!lead)
 		return HOLD_FOR("/data/lead_id");
@@ -135,9 +132,8 @@ struct verdict on_lead_contacted(struct customer_context *ctx, const struct even
 		lead->state = STR("working");
 	time_latest(&lead->has_contacted_ms, &lead->contacted_ms, event->time_ms);
 	lead_advance_funnel(ctx, lead, FUNNEL_CONTACTED);
-	subject = lead_subject(lead);
-	deadline_met(ctx, &subject, STEP_ACCEPT);
-	deadline_met(ctx, &subject, STEP_TOUCH);
+	deadline_met(ctx, lead_subject(lead), STEP_ACCEPT);
+	deadline_met(ctx, lead_subject(lead), STEP_TOUCH);
 	lead_restart_follow_up(ctx, lead);
 	return APPLY;
 }
@@ -145,12 +141,10 @@ struct verdict on_lead_contacted(struct customer_context *ctx, const struct even
 /* A won or closed lead has no deadlines. */
 void lead_restart_follow_up(const struct customer_context *ctx, struct prospect_lead *lead)
 {
-	struct subject subject = lead_subject(lead);
-
 	if (customer_item_is(lead, STR("won")) || customer_item_is(lead, STR("closed")))
 		return;
-	deadline_met(ctx, &subject, STEP_FOLLOW);
-	deadline_start(ctx, &subject, STEP_FOLLOW);
+	deadline_met(ctx, lead_subject(lead), STEP_FOLLOW);
+	deadline_start(ctx, lead_subject(lead), STEP_FOLLOW);
 	open_leads_update(ctx, lead);
 }
 
@@ -159,14 +153,12 @@ void lead_restart_follow_up(const struct customer_context *ctx, struct prospect_
 static void close_lead(const struct customer_context *ctx, struct prospect_lead *lead,
                        struct str reason, int64_t time_ms)
 {
-	struct subject subject = lead_subject(lead);
-
 	open_leads_remove(ctx, lead);
 	lead->state = STR("closed");
 	lead->has_closed_ms = true;
 	lead->closed_ms = time_ms;
 	lead->reason = prospect_keep(ctx, reason);
-	deadline_end_all(ctx, &subject);
+	deadline_end_all(ctx, lead_subject(lead));
 }
 
 struct verdict on_lead_closed(struct customer_context *ctx, const struct event *event)
@@ -224,13 +216,11 @@ struct verdict on_lead_progressed(struct customer_context *ctx, const struct eve
 
 void lead_win(const struct customer_context *ctx, struct prospect_lead *lead, int64_t time_ms)
 {
-	struct subject subject = lead_subject(lead);
-
 	if (customer_item_is(lead, STR("won")))
 		return;
 	open_leads_remove(ctx, lead);
 	if (!lead->has_voided_ms)
 		lead->state = STR("won");
 	time_first(&lead->has_won_ms, &lead->won_ms, time_ms);
-	deadline_end_all(ctx, &subject);
+	deadline_end_all(ctx, lead_subject(lead));
 }

@@ -52,6 +52,58 @@ bool listing_applies(const struct customer_context *ctx, struct str list, struct
 	return applies;
 }
 
+/* ---- withdrawing permissions ------------------------------------------------ */
+
+/* Returns why the contact is forbidden now. The reason is absent if it is still allowed. */
+static struct contact_suppressed forbidden(const struct customer_context *ctx,
+                                           const struct customer_contact *contact)
+{
+	struct contact_suppressed why = { 0 };
+
+	if (listing_applies(ctx, STR("black"), contact->channel_id, ctx->now_ms, &why))
+		why.reason = STR("blacklist");
+	else if (ctx->customer->internal.complaints)
+		why.reason = STR("complaint");
+	else if (listing_applies(ctx, STR("opt_out"), contact->channel_id, ctx->now_ms, &why))
+		why.reason = STR("no_consent");
+	return why;
+}
+
+/* Suppresses the contacts that were allowed, are unsent and are forbidden now.
+ * A withdrawn contact still counts, because its sender may not see the withdrawal in time. */
+static void withdraw_contacts(const struct customer_context *ctx)
+{
+	FOR_EACH (struct customer_contact, contact, ctx->customer->contacts) {
+		struct contact_suppressed why;
+
+		if (!str_eq(contact->status, STR("allowed")) || ctx->now_ms >= contact->expires_ms)
+			continue;
+		why = forbidden(ctx, contact);
+		if (!why.reason.ptr)
+			continue;
+		contact->status = STR("suppressed");
+		contact->reason = why.reason;
+		contact->has_allowed_ms = true;
+		contact->allowed_ms = contact->since_ms;
+		contact->since_ms = ctx->now_ms;
+		contact_suppress(ctx, contact, why);
+	}
+}
+
+void customer_complaint_opened(const struct customer_context *ctx)
+{
+	ctx->customer->has_internal = true;
+	ctx->customer->internal.complaints++;
+	withdraw_contacts(ctx);
+}
+
+void customer_complaint_resolved(const struct customer_context *ctx)
+{
+	ctx->customer->internal.complaints--;
+	ctx->customer->has_internal =
+		ctx->customer->internal.complaints > 0 || ctx->customer->internal.ids.count > 0;
+}
+
 /* ---- changes ----------------------------------------------------------------- */
 
 static struct customer_listing *find(const struct customer_context *ctx,
@@ -98,24 +150,18 @@ static void widen(const struct customer_context *ctx, struct customer_listing *c
 }
 
 /* A listing that forbids contact is never rejected for lack of space. */
-struct verdict listing_check(const struct customer_context *ctx, struct customer_listing *change)
+struct verdict listing_change(const struct customer_context *ctx, struct customer_listing *change)
 {
-	const struct customer_listing *known = find(ctx, change);
+	struct customer_listing *listing = find(ctx, change);
 
-	if (!known && is_full(ctx, change) && !find_inactive(ctx)) {
+	if (!listing && is_full(ctx, change) && !find_inactive(ctx)) {
 		if (!change->on || str_eq(change->list, STR("opt_in")))
 			return REJECT(REASON_CUSTOMER_LIMIT, "/data/list");
 		widen(ctx, change);
-		known = find(ctx, change);
+		listing = find(ctx, change);
 	}
-	if (known && change->since_ms < known->since_ms)
+	if (listing && change->since_ms < listing->since_ms)
 		return SKIP("a later change holds");
-	return APPLY;
-}
-
-void listing_put(const struct customer_context *ctx, const struct customer_listing *change)
-{
-	struct customer_listing *listing = find(ctx, change);
 
 	if (!listing && is_full(ctx, change))
 		listing = find_inactive(ctx);
@@ -124,6 +170,10 @@ void listing_put(const struct customer_context *ctx, const struct customer_listi
 	*listing = *change;
 	listing->list = customer_keep(ctx, change->list);
 	listing->channel_id = customer_keep(ctx, change->channel_id);
+	if (change->on &&
+	    (str_eq(change->list, STR("black")) || str_eq(change->list, STR("opt_out"))))
+		withdraw_contacts(ctx);
+	return APPLY;
 }
 
 struct verdict on_customer_listed(struct customer_context *ctx, const struct event *event)
@@ -135,14 +185,8 @@ struct verdict on_customer_listed(struct customer_context *ctx, const struct eve
 		                           .since_ms = event->time_ms,
 		                           .has_until_ms = listed->has_until_ms,
 		                           .until_ms = listed->until_ms };
-	struct verdict verdict = listing_check(ctx, &change);
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
-	listing_put(ctx, &change);
-	if (str_eq(listed->list, STR("black")) || str_eq(listed->list, STR("opt_out")))
-		listing_withdraw_contacts(ctx);
-	return APPLY;
+	return listing_change(ctx, &change);
 }
 
 struct verdict on_customer_unlisted(struct customer_context *ctx, const struct event *event)
@@ -151,60 +195,6 @@ struct verdict on_customer_unlisted(struct customer_context *ctx, const struct e
 	struct customer_listing change = { .list = unlisted->list,
 		                           .channel_id = unlisted->channel_id,
 		                           .since_ms = event->time_ms };
-	struct verdict verdict = listing_check(ctx, &change);
 
-	if (verdict.kind == VERDICT_APPLY)
-		listing_put(ctx, &change);
-	return verdict;
-}
-
-/* ---- withdrawing permissions ------------------------------------------------ */
-
-/* Returns why the contact is forbidden now. The reason is absent if it is still allowed. */
-static struct contact_suppressed forbidden(const struct customer_context *ctx,
-                                           const struct customer_contact *contact)
-{
-	struct contact_suppressed why = { 0 };
-
-	if (listing_applies(ctx, STR("black"), contact->channel_id, ctx->now_ms, &why))
-		why.reason = STR("blacklist");
-	else if (ctx->customer->internal.complaints)
-		why.reason = STR("complaint");
-	else if (listing_applies(ctx, STR("opt_out"), contact->channel_id, ctx->now_ms, &why))
-		why.reason = STR("no_consent");
-	return why;
-}
-
-/* A withdrawn contact still counts, because its sender may not see the withdrawal in time. */
-void listing_withdraw_contacts(const struct customer_context *ctx)
-{
-	FOR_EACH (struct customer_contact, contact, ctx->customer->contacts) {
-		struct contact_suppressed why;
-
-		if (!str_eq(contact->status, STR("allowed")) || ctx->now_ms >= contact->expires_ms)
-			continue;
-		why = forbidden(ctx, contact);
-		if (!why.reason.ptr)
-			continue;
-		contact->status = STR("suppressed");
-		contact->reason = why.reason;
-		contact->has_allowed_ms = true;
-		contact->allowed_ms = contact->since_ms;
-		contact->since_ms = ctx->now_ms;
-		contact_suppress(ctx, contact, why);
-	}
-}
-
-void customer_complaint_opened(const struct customer_context *ctx)
-{
-	ctx->customer->has_internal = true;
-	ctx->customer->internal.complaints++;
-	listing_withdraw_contacts(ctx);
-}
-
-void customer_complaint_resolved(const struct customer_context *ctx)
-{
-	ctx->customer->internal.complaints--;
-	ctx->customer->has_internal =
-		ctx->customer->internal.complaints > 0 || ctx->customer->internal.ids.count > 0;
+	return listing_change(ctx, &change);
 }

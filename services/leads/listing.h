@@ -17,12 +17,10 @@ apply_fn on_customer_listed, on_customer_unlisted;
 /* Returns whether the customer is on the list for this channel, and sets the end in `why`. */
 bool listing_applies(const struct customer_context *, struct str list, struct str channel_id,
                      int64_t at_ms, struct contact_suppressed *why);
-/* Returns SKIP if a later change exists, and REJECT if there are too many listings. In that case
+/* Stores the change, and withdraws the permissions that it forbids.
+ * Returns SKIP if a later change exists, and REJECT if there are too many listings. In that case
  * a change that forbids contact is extended to all channels instead. */
-struct verdict listing_check(const struct customer_context *, struct customer_listing *);
-void listing_put(const struct customer_context *, const struct customer_listing *);
-/* Suppresses the contacts that were allowed, are unsent and are forbidden now. */
-void listing_withdraw_contacts(const struct customer_context *);
+struct verdict listing_change(const struct customer_context *, struct customer_listing *);
 
 /* These maintain the number of open complaints, which block all contacts. */
 void customer_complaint_opened(const struct customer_context *);

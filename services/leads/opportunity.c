@@ -100,11 +100,6 @@ static struct verdict validate_opening(const struct event *event)
 	                               EARLIEST_EVENT_MS);
 }
 
-static bool is_removed(const struct opportunity_amended *amended, const char *field)
-{
-	return str_list_has(&amended->removed, str_from_c(field));
-}
-
 static struct verdict validate_amendment(const struct opportunity_amended *amended)
 {
 	const struct {
@@ -118,7 +113,8 @@ static struct verdict validate_amendment(const struct opportunity_amended *amend
 	bool any = has_money || amended->payee_id.ptr || amended->removed.count;
 
 	for (size_t i = 0; i < ARRAY_LENGTH(removable); i++) {
-		if (removable[i].given && is_removed(amended, removable[i].name))
+		if (removable[i].given &&
+		    str_list_has(&amended->removed, str_from_c(removable[i].name)))
 			return REJECT(REASON_BAD_FIELD, "/data/removed");
 		any |= removable[i].given;
 	}

@@ -8,6 +8,7 @@
 #include "services/leads/customer_item.h"
 #include "services/leads/deal_change.h"
 #include "services/leads/outputs.h"
+#include "services/shared/fold.h"
 
 #define PENDING STR("pending:opportunities")
 #define UNDATED_SCORE (-1)
@@ -43,7 +44,7 @@ static void set_deadline(const struct customer_context *ctx,
 		.alert = STR("opportunity_overdue"),
 		.label = { STR("opportunity_id"), opportunity->opportunity_id },
 		.payee_id = opportunity->payee_id,
-		.cause = prospect_cause(ctx),
+		.cause = event_place(ctx->event, ctx->out),
 		.now_ms = ctx->now_ms,
 		.view = ctx->view,
 		.out = ctx->out,

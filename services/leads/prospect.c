@@ -367,24 +367,6 @@ static struct verdict apply_or_hold(struct customer_context *ctx, const struct e
 	return APPLY;
 }
 
-static struct verdict process(struct customer_context *ctx, const struct event *event,
-                              int64_t arrival_ms)
-{
-	struct verdict verdict = check_duplicate(ctx, event);
-	struct item_ids loaded;
-
-	if (is_repeated_progress(event, verdict))
-		return SKIP("reported before");
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
-	ctx->now_ms = arrival_ms;
-	if (!customer_items_load(ctx, items_of(event), &loaded))
-		return REJECT(REASON_CUSTOMER_LIMIT, "/data/lead_id");
-	verdict = apply_or_hold(ctx, event);
-	customer_items_store(ctx, loaded);
-	return verdict;
-}
-
 struct verdict prospect_on_event(const struct event *event, struct view *view,
                                  const struct reference *ref, struct effects *out)
 {
@@ -392,6 +374,7 @@ struct verdict prospect_on_event(const struct event *event, struct view *view,
 	struct customer_context ctx = {
 		.customer_key = event->key, .view = view, .ref = ref, .out = out, .event = event
 	};
+	struct item_ids loaded;
 
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
@@ -400,7 +383,17 @@ struct verdict prospect_on_event(const struct event *event, struct view *view,
 		ctx.customer = view_at(view, 1);
 		ctx.customer_view = 1;
 	}
-	return process(&ctx, event, catch_up(&ctx));
+	ctx.now_ms = catch_up(&ctx);
+	verdict = check_duplicate(&ctx, event);
+	if (is_repeated_progress(event, verdict))
+		return SKIP("reported before");
+	if (verdict.kind != VERDICT_APPLY)
+		return verdict;
+	if (!customer_items_load(&ctx, items_of(event), &loaded))
+		return REJECT(REASON_CUSTOMER_LIMIT, "/data/lead_id");
+	verdict = apply_or_hold(&ctx, event);
+	customer_items_store(&ctx, loaded);
+	return verdict;
 }
 
 /* Checks an order against the deal registrations. The order is not stored. */

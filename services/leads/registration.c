@@ -26,6 +26,15 @@ static bool is_protected(const struct prospect_registration *registration)
 
 /* ---- decisions -------------------------------------------------------------- */
 
+/* Returns a decision that states when the protection ends. Only a refusal has a reason. */
+static struct ruling_made ruling_until(struct str ruling, struct str reason, int64_t until_ms)
+{
+	return (struct ruling_made){ .ruling = ruling,
+		                     .reason = reason,
+		                     .has_protected_until_ms = true,
+		                     .protected_until_ms = until_ms };
+}
+
 /* The partner reads the decision, so it must not reveal who else registered the customer. */
 static void publish_decision(const struct customer_context *ctx,
                              struct prospect_registration *registration, struct ruling_made ruling)
@@ -90,33 +99,15 @@ static struct ruling_made decide(const struct customer_context *ctx,
 	if (!may_register(ctx, submitted))
 		return (struct ruling_made){ .ruling = STR("refused"), .reason = STR("territory") };
 	if (held)
-		return (struct ruling_made){ .ruling = STR("refused"),
-			                     .reason =
-			                             str_eq(held->partner_id, submitted->partner_id)
-			                                     ? STR("duplicate")
-			                                     : STR("protected"),
-			                     .has_protected_until_ms = true,
-			                     .protected_until_ms = held->protected_until_ms };
+		return ruling_until(STR("refused"),
+		                    str_eq(held->partner_id, submitted->partner_id)
+		                            ? STR("duplicate")
+		                            : STR("protected"),
+		                    held->protected_until_ms);
 	if (customer->has_own_ms && ctx->now_ms < own_until_ms)
-		return (struct ruling_made){ .ruling = STR("refused"),
-			                     .reason = STR("own_customer"),
-			                     .has_protected_until_ms = true,
-			                     .protected_until_ms = own_until_ms };
-	return (struct ruling_made){ .ruling = STR("granted"),
-		                     .has_protected_until_ms = true,
-		                     .protected_until_ms =
-		                             ctx->now_ms +
-		                             (terms ? terms->days : PROTECTION_DAYS) * MS_PER_DAY };
-}
-
-static void count_registration(const struct customer_context *ctx, const struct event *event,
-                               struct str partner_id, bool granted)
-{
-	struct prospect_scope scope = { .partner_id = partner_id };
-
-	scope = scope_at(ctx, &scope, str_of(NULL, 0), event->time_ms);
-	scope_count(ctx, &scope,
-	            &(struct lead_figures){ .registrations = 1, .registrations_granted = granted });
+		return ruling_until(STR("refused"), STR("own_customer"), own_until_ms);
+	return ruling_until(STR("granted"), str_of(NULL, 0),
+	                    ctx->now_ms + (terms ? terms->days : PROTECTION_DAYS) * MS_PER_DAY);
 }
 
 struct verdict on_registration_submitted(struct customer_context *ctx, const struct event *event)
@@ -147,7 +138,10 @@ struct verdict on_registration_submitted(struct customer_context *ctx, const str
 	registration->protected_until_ms = ruling.protected_until_ms;
 	registration->reason = ruling.reason;
 	publish_decision(ctx, registration, ruling);
-	count_registration(ctx, event, submitted->partner_id, granted);
+	scope_count(ctx,
+	            &(struct prospect_scope){ .day = business_day(ctx->ref, event->time_ms),
+	                                      .partner_id = submitted->partner_id },
+	            &(struct lead_figures){ .registrations = 1, .registrations_granted = granted });
 	return APPLY;
 }
 
@@ -159,6 +153,7 @@ struct verdict on_registration_extended(struct customer_context *ctx, const stru
 	const struct registration_extended *extended = event->data;
 	struct prospect_registration *registration = find(ctx, extended->registration_id);
 	const struct protection_defined *terms;
+	struct ruling_made ruling;
 	int64_t days;
 
 	if (!registration)
@@ -166,29 +161,20 @@ struct verdict on_registration_extended(struct customer_context *ctx, const stru
 	terms = reference_protection(ctx->ref, registration->category, ctx->now_ms);
 	days = terms ? terms->extension_days : EXTENSION_DAYS;
 	if (!is_protected(registration)) {
-		publish_decision(ctx, registration,
-		                 (struct ruling_made){ .ruling = STR("refused"),
-		                                       .reason = STR("not_protected") });
-		return APPLY;
+		ruling = (struct ruling_made){ .ruling = STR("refused"),
+			                       .reason = STR("not_protected") };
+	} else if (registration->has_extended_ms || days == 0 ||
+	           rules_of(ctx->ref)->partner_has_ended(ctx, registration->partner_id)) {
+		ruling = ruling_until(STR("refused"), STR("no_extension"),
+		                      registration->protected_until_ms);
+	} else {
+		registration->has_extended_ms = true;
+		registration->extended_ms = event->time_ms;
+		registration->protected_until_ms += days * MS_PER_DAY;
+		ruling = ruling_until(STR("extended"), str_of(NULL, 0),
+		                      registration->protected_until_ms);
 	}
-	if (registration->has_extended_ms || days == 0 ||
-	    rules_of(ctx->ref)->partner_has_ended(ctx, registration->partner_id)) {
-		publish_decision(ctx, registration,
-		                 (struct ruling_made){ .ruling = STR("refused"),
-		                                       .reason = STR("no_extension"),
-		                                       .has_protected_until_ms = true,
-		                                       .protected_until_ms =
-		                                               registration->protected_until_ms });
-		return APPLY;
-	}
-	registration->has_extended_ms = true;
-	registration->extended_ms = event->time_ms;
-	registration->protected_until_ms += days * MS_PER_DAY;
-	publish_decision(
-		ctx, registration,
-		(struct ruling_made){ .ruling = STR("extended"),
-	                              .has_protected_until_ms = true,
-	                              .protected_until_ms = registration->protected_until_ms });
+	publish_decision(ctx, registration, ruling);
 	return APPLY;
 }
 
@@ -229,9 +215,7 @@ bool registration_expire_due(const struct customer_context *ctx)
 			continue;
 		registration->state = STR("expired");
 		publish_decision(ctx, registration,
-		                 (struct ruling_made){ .ruling = STR("expired"),
-		                                       .has_protected_until_ms = true,
-		                                       .protected_until_ms = ctx->now_ms });
+		                 ruling_until(STR("expired"), str_of(NULL, 0), ctx->now_ms));
 		return true;
 	}
 	return false;
@@ -282,7 +266,7 @@ struct str registrations_describe_conflict(const struct customer_context *ctx,
 /* The check is the same as for a visit, except that an order is not held for a missing lead. */
 bool registrations_check_sale(const struct customer_context *ctx, const struct sale *sale)
 {
-	const struct prospect_lead *lead = customer_item_peek(ctx, ITEM_LEAD, sale->lead_id);
+	const struct prospect_lead *lead = customer_item_peek(ctx->view, ITEM_LEAD, sale->lead_id);
 	struct signal_label label = { STR("order_id"), sale->order_id };
 
 	if (!registrations_conflict(ctx, lead && !sale->partner_id.ptr ? lead->partner_id

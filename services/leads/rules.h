@@ -30,9 +30,9 @@ struct rules {
 
 	/* Deadlines */
 	void (*send_signal)(const struct customer_context *, struct signal);
-	void (*count_outcome)(const struct customer_context *, const struct subject *,
-	                      int64_t due_ms, const struct lead_figures *);
-	void (*end_deadline)(const struct customer_context *, const struct subject *,
+	void (*count_outcome)(const struct customer_context *, struct subject, int64_t due_ms,
+	                      const struct lead_figures *);
+	void (*end_deadline)(const struct customer_context *, struct subject,
 	                     struct prospect_deadline *);
 
 	/* Deal registrations */

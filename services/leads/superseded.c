@@ -153,18 +153,17 @@ static void v2_remember_contact(const struct customer_context *ctx, struct dedup
 /* ---- version 1 -------------------------------------------------------------- */
 
 /* The outcome counts in the units that the payee has now, instead of those at the due time. */
-static void v1_count_outcome(const struct customer_context *ctx, const struct subject *subject,
+static void v1_count_outcome(const struct customer_context *ctx, struct subject subject,
                              int64_t due_ms, const struct lead_figures *outcome)
 {
-	struct prospect_scope scope =
-		scope_at(ctx, &subject->scope, subject->payee_id, ctx->now_ms);
+	struct prospect_scope scope = subject_scope(ctx, subject, ctx->now_ms);
 
 	scope.day = business_day(ctx->ref, due_ms);
 	scope_count(ctx, &scope, outcome);
 }
 
 /* An alert outlasts a reassignment, until the new owner completes the step. */
-static void v1_end_deadline(const struct customer_context *ctx, const struct subject *subject,
+static void v1_end_deadline(const struct customer_context *ctx, struct subject subject,
                             struct prospect_deadline *deadline)
 {
 	if (!deadline->level.ptr)

@@ -120,7 +120,7 @@ static void count_visit(const struct customer_context *ctx, const struct prospec
 	                                  .partner_id = scope->partner_id,
 	                                  .project_id = scope->project_id,
 	                                  .product_id = visit->product_id,
-	                                  .cause = prospect_cause(ctx) });
+	                                  .cause = event_place(ctx->event, ctx->out) });
 }
 
 static bool counts_in_consultant_area(const struct customer_context *ctx,
