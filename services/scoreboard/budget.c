@@ -56,7 +56,7 @@ void budget_note_late(const struct row *row, const struct monitor *monitor, int6
 
 		if (!has_period(row->monitored, kind) ||
 		    fiscal_period_end(monitor->fiscal, kind, day) > today ||
-		    (!can_raise && !snapshot_is_stored(monitor, kind, day)))
+		    (!can_raise && !snapshot_of(monitor, kind, day)))
 			continue;
 		snapshot_store(monitor, kind, day,
 		               view_at(monitor->view, row_place(row, FAMILY_SALES, kind)),

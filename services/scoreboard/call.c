@@ -64,12 +64,11 @@ bool ending_next(const struct reference *ref, int32_t month, struct ending *endi
 
 	ending->fiscal = reference_fiscal_year(ref);
 	for (; ending->kind < PERIOD_KINDS; ending->kind++) {
-		if (ending->kind != PERIOD_DAY)
-			ending->last_day = fiscal_period_end(ending->fiscal, ending->kind,
-			                                     ending->last_day + 1) -
-			                   1;
-		if (ending->kind != PERIOD_DAY && ending->last_day < end) {
-			*ending = ending_of(ref, ending->kind, ending->last_day);
+		int32_t day = ending->last_day + 1;
+
+		if (ending->kind != PERIOD_DAY &&
+		    fiscal_period_end(ending->fiscal, ending->kind, day) <= end) {
+			*ending = ending_of(ref, ending->kind, day);
 			return true;
 		}
 		ending->last_day = first - 1;
@@ -142,44 +141,37 @@ void bonus_send(const struct reference *ref, struct str kind, const struct endin
 /* ---- contests of a period ---------------------------------------------------------- */
 
 /* Visits are not counted by role, so a contest that combines both has no entrants. */
-static bool may_enter(const struct contest_defined *contest, const struct call *call,
-                      const struct ending *ending)
+static bool may_enter(const struct contest_defined *contest, const struct entrant *e)
 {
 	enum period_kind kind;
 
-	return period_kind_parse(contest->period, &kind) && kind == ending->kind &&
+	return period_kind_parse(contest->period, &kind) && kind == e->ending.kind &&
 	       !(contest->role.ptr && str_eq(contest->measure, ranked_name(RANKED_VISITS))) &&
 	       str_eq(contest->entrants,
-	              str_eq(call->kind, STR("team")) ? STR("teams") : STR("payees"));
+	              str_eq(e->kind, STR("team")) ? STR("teams") : STR("payees"));
 }
 
-/* Returns the next contest that the entrant qualifies for, as defined at the end of the period. */
-static const struct contest_defined *next_contest(const struct reference *ref,
-                                                  const struct call *call,
-                                                  const struct ending *ending, unsigned *place)
+/* Advances to the next contest that the entrant qualifies for, as defined at the end of its period.
+ * The entrant's ending and the cursor must start at zero, which is PERIOD_DAY and has no contests. */
+static bool next_contest(const struct reference *ref, int32_t month, struct entrant *e,
+                         unsigned *cursor)
 {
-	const struct contest_defined *contest;
-
-	while ((contest = reference_next_contest(ref, ending->last_ms, place)) != NULL)
-		if (may_enter(contest, call, ending))
-			return contest;
-	return NULL;
+	do {
+		while (e->ending.kind != PERIOD_DAY &&
+		       (e->contest = reference_next_contest(ref, e->ending.last_ms, cursor)))
+			if (may_enter(e->contest, e))
+				return true;
+		*cursor = 0;
+	} while (ending_next(ref, month, &e->ending));
+	return false;
 }
 
 /* ---- submitting scores ------------------------------------------------------ */
 
-static void read_score(const struct entrant *e, struct reads *reads)
+static void submit_score(const struct entrant *e, int64_t run, const struct reference *ref,
+                         struct view *view, struct effects *out)
 {
-	struct entity_name name;
-
-	entrant_name(e, reads_reference(reads), &name);
-	entity_name_read(&name, reads);
-}
-
-static struct call call_of(const struct entrant *e, int64_t run, const struct reference *ref,
-                           struct view *view)
-{
-	struct str period = period_str(&e->ending.period);
+	struct str key[] = { STR("contest:"), e->contest->contest_id };
 	struct contest_entry entry;
 	struct entity_name name;
 	unsigned place;
@@ -189,30 +181,27 @@ static struct call call_of(const struct entrant *e, int64_t run, const struct re
 	if (place < MAX_UNWRITTEN)
 		view_leave(view, place);
 	entry = entrant_score(e, name.entity, view_at(view, place));
-	return (struct call){ .kind = e->kind,
-		              .id = e->id,
-		              .period = period,
-		              .run = run,
-		              .contest_id = e->contest->contest_id,
-		              .has_score = true,
-		              .score = entry.score,
-		              .reached_ms = entry.reached_ms };
-}
-
-static void submit_score(const struct entrant *e, struct call call, struct effects *out)
-{
-	struct str key[] = { STR("contest:"), call.contest_id };
-
-	call.has_reached_ms = call.reached_ms != 0;
-	if (call.score >= (e->contest->has_threshold ? e->contest->threshold : 1))
-		effects_entry(out, &closing_calls, arena_join(effects_arena(out), key, 2), &call);
+	if (entry.score < (e->contest->has_threshold ? e->contest->threshold : 1))
+		return;
+	effects_entry(out, &closing_calls, arena_join(effects_arena(out), key, 2),
+	              &(struct call){ .kind = e->kind,
+	                              .id = e->id,
+	                              .period = period_str(&e->ending.period),
+	                              .run = run,
+	                              .contest_id = e->contest->contest_id,
+	                              .has_score = true,
+	                              .score = entry.score,
+	                              .has_reached_ms = entry.has_reached_ms,
+	                              .reached_ms = entry.reached_ms });
 }
 
 void call_reads(const struct event *event, struct reads *reads)
 {
 	const struct reference *ref = reads_reference(reads);
 	const struct call *call = event->data;
-	struct ending ending = { 0 };
+	struct entrant entrant = { .kind = call->kind, .id = call->id };
+	struct entity_name name;
+	unsigned cursor = 0;
 	int32_t month;
 
 	if (call->contest_id.ptr) {
@@ -223,14 +212,9 @@ void call_reads(const struct event *event, struct reads *reads)
 		return;
 	if (str_eq(call->kind, STR("team")))
 		pool_read(call->id, month, reads);
-	while (ending_next(ref, month, &ending)) {
-		const struct contest_defined *contest;
-		unsigned place = 0;
-
-		while ((contest = next_contest(ref, call, &ending, &place)) != NULL) {
-			read_score(&(struct entrant){ contest, ending, call->kind, call->id },
-			           reads);
-		}
+	while (next_contest(ref, month, &entrant, &cursor)) {
+		entrant_name(&entrant, ref, &name);
+		entity_name_read(&name, reads);
 	}
 }
 
@@ -238,9 +222,8 @@ struct verdict on_call(const struct event *event, struct view *view, const struc
                        struct effects *out)
 {
 	const struct call *call = event->data;
-	const struct contest_defined *contest;
-	struct ending ending = { 0 };
-	unsigned place;
+	struct entrant entrant = { .kind = call->kind, .id = call->id };
+	unsigned cursor = 0;
 	int32_t month;
 
 	if (call->contest_id.ptr)
@@ -249,13 +232,7 @@ struct verdict on_call(const struct event *event, struct view *view, const struc
 		return REJECT(REASON_BAD_FIELD, "/period");
 	if (str_eq(call->kind, STR("team")))
 		pool_decide(call, month, view, ref, out);
-	while (ending_next(ref, month, &ending)) {
-		place = 0;
-		while ((contest = next_contest(ref, call, &ending, &place)) != NULL) {
-			struct entrant entrant = { contest, ending, call->kind, call->id };
-
-			submit_score(&entrant, call_of(&entrant, call->run, ref, view), out);
-		}
-	}
+	while (next_contest(ref, month, &entrant, &cursor))
+		submit_score(&entrant, call->run, ref, view, out);
 	return APPLY;
 }

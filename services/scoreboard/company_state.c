@@ -14,11 +14,6 @@ const struct entity company_entity = {
 	.owner_kind = STR_INIT("company:"),
 };
 
-void company_state_read(struct reads *reads)
-{
-	reads_add(reads, &company_entity, STR("all"));
-}
-
 static void keep_units(struct company_state *state, unsigned place, int64_t at_ms,
                        struct view *view, const struct reference *ref)
 {

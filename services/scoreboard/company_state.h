@@ -13,7 +13,6 @@
 
 extern const struct entity company_entity;
 
-void company_state_read(struct reads *);
 /* The row must belong to the company scope. */
 void company_state_keep(const struct row *, int64_t arrived_ms, struct view *,
                         const struct reference *);

@@ -67,10 +67,9 @@ struct verdict contest_add_score(const struct call *call, struct view *view)
 /* Returns the entrant's number of consecutive wins up to the previous period. */
 static int64_t streak_before(const struct contest *before, struct str id)
 {
-	for (uint32_t i = 0; i < before->ranks.count; i++)
-		if (str_eq(before->ranks.items[i].id, id))
-			return before->ranks.items[i].streak;
-	return 0;
+	const struct contest_rank *rank = FIND_BY(before->ranks, id, id);
+
+	return rank ? rank->streak : 0;
 }
 
 static void rank_all(const struct contest_defined *defined, const struct contest *before,

@@ -41,7 +41,6 @@ void snapshot_store(const struct monitor *, enum period_kind, int32_t day, const
                     const struct lead_figures *);
 /* Returns NULL if the period has no snapshot. */
 struct targets_standing *snapshot_of(const struct monitor *, enum period_kind, int32_t day);
-bool snapshot_is_stored(const struct monitor *, enum period_kind, int32_t day);
 /* Returns false if the values are unknown, because the period began before monitoring did and has
  * had no row since. */
 bool snapshot_find(const struct monitor *, enum period_kind, int32_t day, const struct figures **,

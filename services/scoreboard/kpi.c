@@ -13,16 +13,6 @@
 #include "services/shared/fold.h"
 #include "services/scoreboard/evaluation.h"
 
-/* Returns the number of stored KPIs if this KPI has no value. */
-static uint32_t index_of(const struct kpi_update_list *kpis, struct str kpi_id)
-{
-	uint32_t i = 0;
-
-	while (i < kpis->count && !str_eq(kpis->items[i].kpi_id, kpi_id))
-		i++;
-	return i;
-}
-
 /* ---- updates ---- */
 
 void kpi_update_reads(const struct event *event, struct reads *reads)
@@ -38,10 +28,10 @@ void kpi_update_reads(const struct event *event, struct reads *reads)
 static void store_update(const struct monitor *monitor, const struct kpi_update *update)
 {
 	struct kpi_update_list *kpis = &monitor_state(monitor)->internal.kpis;
-	uint32_t index = index_of(kpis, update->kpi_id);
+	const struct kpi_update *stored = FIND_BY(*kpis, kpi_id, update->kpi_id);
 
-	if (index < kpis->count)
-		LIST_REMOVE(kpis, index);
+	if (stored)
+		LIST_REMOVE(kpis, (uint32_t)(stored - kpis->items));
 	if (update->reports.count)
 		record_copy(&kpi_update_type, update,
 		            VIEW_PUSH(monitor->view, monitor->place, kpis),
@@ -55,10 +45,11 @@ struct verdict on_kpi_update(const struct event *event, struct view *view,
 	struct monitor monitor = {
 		.view = view, .ref = ref, .out = out, .fiscal = reference_fiscal_year(ref)
 	};
+	const struct kpi_update_list *kpis = &monitor_state(&monitor)->internal.kpis;
 
 	if (!scope_parse(update->scope, &monitor.kind, &monitor.id))
 		return REJECT(REASON_BAD_FIELD, "/scope");
-	if (index_of(&monitor_state(&monitor)->internal.kpis, update->kpi_id) == KPI_MAX_COUNT)
+	if (kpis->count == KPI_MAX_COUNT && !FIND_BY(*kpis, kpi_id, update->kpi_id))
 		return REJECT(REASON_TOO_LARGE, "/kpi_id");
 	monitor_catch_up(&monitor, event->broker_ms);
 	store_update(&monitor, update);
@@ -72,14 +63,12 @@ struct verdict on_kpi_update(const struct event *event, struct view *view,
 const struct kpi_series_report *kpi_report_of(const struct evaluation *e, struct str measure,
                                               enum period_kind kind, int32_t day)
 {
-	const struct kpi_update_list *kpis = &e->state->internal.kpis;
 	struct str kpi_id = kpi_of_measure(measure);
-	uint32_t index = index_of(kpis, kpi_id);
+	const struct kpi_update *stored = FIND_BY(e->state->internal.kpis, kpi_id, kpi_id);
 
-	if (index == kpis->count || !reference_kpi(e->monitor->ref, kpi_id, e->at_ms))
+	if (!stored || !reference_kpi(e->monitor->ref, kpi_id, e->at_ms))
 		return NULL;
-	return kpi_latest(&kpis->items[index].reports,
-	                  fiscal_period_end(e->monitor->fiscal, kind, day));
+	return kpi_latest(&stored->reports, fiscal_period_end(e->monitor->fiscal, kind, day));
 }
 
 static void evaluate_target(const struct evaluation *e, const struct target_defined *target,

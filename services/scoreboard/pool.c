@@ -3,17 +3,13 @@
  * Team pools: a share of the team's monthly net collections, at a rate that depends on target
  * attainment.
  */
-#include "common/base/timestamp.h"
 #include "common/domain/money.h"
+#include "common/domain/target.h"
 #include "common/reference/pay_rules.h"
 #include "services/scoreboard/rules.h"
 #include "services/shared/fold.h"
 #include "services/scoreboard/closing.h"
 #include "services/scoreboard/row.h"
-
-#define MILLION 1000000
-
-__extension__ typedef __int128 wide;
 
 const struct entity pool_entity = {
 	.name = "pool",
@@ -38,14 +34,8 @@ int64_t pool_target(const struct reference *ref, struct str team_id, int32_t mon
                     struct arena *memory)
 {
 	struct str scope = arena_join(memory, (struct str[]){ STR("team:"), team_id }, 2);
-	const struct target_defined *target = reference_target(ref, scope, at_ms);
-	struct civil_date date = civil_from_days(month);
 
-	for (uint32_t i = 0; target && i < target->rows.count; i++)
-		if (str_eq(target->rows.items[i].measure, STR("net")) &&
-		    target->rows.items[i].year == date.year)
-			return target->rows.items[i].months.items[date.month - 1];
-	return 0;
+	return target_of_month(reference_target(ref, scope, at_ms), STR("net"), month);
 }
 
 /* Returns the rate of the highest tier that the attainment reaches. */
@@ -62,9 +52,8 @@ static int64_t rate_at(const struct pool_defined *defined, int64_t attainment_pp
 static struct pool calculate(const struct pool_defined *defined, int64_t net_minor, int64_t target)
 {
 	struct pool pool = { .net_minor = net_minor, .target = target };
-	wide attainment = target > 0 && net_minor > 0 ? (wide)net_minor * MILLION / target : 0;
 
-	pool.attainment_ppm = attainment > INT64_MAX ? INT64_MAX : (int64_t)attainment;
+	pool.attainment_ppm = target > 0 && net_minor > 0 ? rule_ratio(net_minor, target) : 0;
 	pool.rate_ppm = rate_at(defined, pool.attainment_ppm);
 	pool.amount_minor = net_minor > 0 ? money_at_rate(net_minor, pool.rate_ppm) : 0;
 	return pool;

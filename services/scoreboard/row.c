@@ -8,8 +8,24 @@
 
 /* ---- entities ------------------------------------------------------------------ */
 
-static struct str owner_of_seat(struct str id), owner_of_role_figures(struct str id),
-	owner_of_role_seat(struct str id);
+/* The owner is the ID without its last three parts, which contain no colons. */
+static struct str owner_of_seat(struct str id)
+{
+	return owner_before_colon(owner_before_colon(owner_before_colon(id)));
+}
+
+/* A role has no colon. */
+static struct str owner_of_role_figures(struct str id)
+{
+	str_split(&id, ':');
+	return owner_before_colon(id);
+}
+
+static struct str owner_of_role_seat(struct str id)
+{
+	str_split(&id, ':');
+	return owner_of_seat(id);
+}
 
 /* "<kind>:<id>:<period>" */
 const struct entity sales_entity = {
@@ -73,25 +89,6 @@ static const struct entity *const families[FAMILIES] = {
 	[FAMILY_LEADS] = &leads_entity,
 	[FAMILY_CONTACTS] = &contacts_entity,
 };
-
-/* The owner is the ID without its last three parts, which contain no colons. */
-static struct str owner_of_seat(struct str id)
-{
-	return owner_before_colon(owner_before_colon(owner_before_colon(id)));
-}
-
-/* A role has no colon. */
-static struct str owner_of_role_figures(struct str id)
-{
-	str_split(&id, ':');
-	return owner_before_colon(id);
-}
-
-static struct str owner_of_role_seat(struct str id)
-{
-	str_split(&id, ':');
-	return owner_of_seat(id);
-}
 
 /* ---- view indexes ----------------------------------------------------------- */
 
@@ -310,7 +307,7 @@ void row_reads(const struct event *event, struct reads *reads)
 	if (row.monitored)
 		monitor_pipeline_reads(reads, m->kind, m->id, event->broker_ms);
 	if (row.company)
-		company_state_read(reads);
+		reads_add(reads, &company_entity, STR("all"));
 }
 
 void row_find(struct row *row, const struct view *view)

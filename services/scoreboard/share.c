@@ -66,7 +66,7 @@ void share_send_totals(const struct monitor *company, int64_t at_ms, int32_t day
 			.refresh = refresh,
 		};
 
-		if (snapshot_is_stored(company, kind, day) &&
+		if (snapshot_of(company, kind, day) &&
 		    snapshot_measure(company, rule->measure, kind, day, &total.value))
 			effects_entry(company->out, &share_totals, total.scope, &total);
 	}

@@ -14,10 +14,7 @@ struct targets_standing *snapshot_of(const struct monitor *monitor, enum period_
 	const struct targets *state = monitor_state(monitor);
 	struct period_name period = fiscal_period_of(monitor->fiscal, kind, day);
 
-	for (uint32_t i = 0; i < state->internal.standings.count; i++)
-		if (str_eq(state->internal.standings.items[i].period, period_str(&period)))
-			return &state->internal.standings.items[i];
-	return NULL;
+	return FIND_BY(state->internal.standings, period, period_str(&period));
 }
 
 void snapshot_store(const struct monitor *monitor, enum period_kind kind, int32_t day,
@@ -35,11 +32,6 @@ void snapshot_store(const struct monitor *monitor, enum period_kind kind, int32_
 	snapshot->has_spend_only = snapshot->spend_only = false;
 	snapshot->sales = *sales;
 	snapshot->leads = *leads;
-}
-
-bool snapshot_is_stored(const struct monitor *monitor, enum period_kind kind, int32_t day)
-{
-	return snapshot_of(monitor, kind, day) != NULL;
 }
 
 bool snapshot_find(const struct monitor *monitor, enum period_kind kind, int32_t day,
@@ -62,12 +54,12 @@ bool snapshot_measure(const struct monitor *monitor, struct str measure, enum pe
 	const struct figures *sales;
 	const struct lead_figures *leads;
 	bool known = snapshot_find(monitor, kind, day, &sales, &leads) ||
-	             (str_eq(measure, STR("spend")) && snapshot_is_stored(monitor, kind, day));
+	             (str_eq(measure, STR("spend")) && snapshot_of(monitor, kind, day));
 
 	if (is_pipeline_measure(measure)) {
 		const struct lead_figures *loaded = pipeline_aggregates(monitor, kind, day);
 
-		known = loaded || (known && snapshot_is_stored(monitor, kind, day));
+		known = loaded || (known && snapshot_of(monitor, kind, day));
 		if (loaded)
 			leads = loaded;
 	}

@@ -68,7 +68,7 @@ unsigned target_pipeline_periods(const struct reference *ref, struct str kind, s
 static bool find_actual(const struct monitor *monitor, struct str measure, enum period_kind kind,
                         int32_t day, int64_t *actual)
 {
-	return (kind != PERIOD_WEEK || snapshot_is_stored(monitor, kind, day)) &&
+	return (kind != PERIOD_WEEK || snapshot_of(monitor, kind, day)) &&
 	       snapshot_measure(monitor, measure, kind, day, actual);
 }
 
@@ -77,7 +77,7 @@ static void begin_week(const struct evaluation *e)
 {
 	if (e->day < period_first_day(PERIOD_WEEK, e->today) &&
 	    e->state->internal.since_day < e->today &&
-	    !snapshot_is_stored(e->monitor, PERIOD_WEEK, e->today))
+	    !snapshot_of(e->monitor, PERIOD_WEEK, e->today))
 		snapshot_store(e->monitor, PERIOD_WEEK, e->today, &(struct figures){ 0 },
 		               &(struct lead_figures){ 0 });
 }
@@ -234,7 +234,7 @@ void target_evaluate(const struct evaluation *e)
 	struct month_pace month = month_pace(reference_calendar(ref, e->at_ms), e->today);
 	unsigned periods = reference_periods(ref) & rules_of(ref)->evaluated_periods(target);
 
-	if (periods >> PERIOD_WEEK & 1)
+	if (has_period(periods, PERIOD_WEEK))
 		begin_week(e);
 	for (uint32_t i = 0; target && i < target->rows.count; i++) {
 		const struct target_series *series =
@@ -243,7 +243,7 @@ void target_evaluate(const struct evaluation *e)
 		if (kpi_of_measure(series->row->measure).ptr)
 			continue;
 		for (enum period_kind kind = PERIOD_WEEK; kind < PERIOD_KINDS; kind++) {
-			if (!(periods >> kind & 1))
+			if (!has_period(periods, kind))
 				continue;
 			if (str_eq(series->row->measure, STR("spend"))) {
 				evaluate_budget(e, series, kind, &month, 0);
@@ -291,7 +291,7 @@ void target_summarize(const struct monitor *monitor, int64_t at_ms, int32_t toda
 			struct planned planned;
 			int64_t actual;
 
-			if (!(periods >> kind & 1) || count == MAX_SUMMARY_ROWS)
+			if (!has_period(periods, kind) || count == MAX_SUMMARY_ROWS)
 				continue;
 			period = fiscal_period_of(series->fiscal, kind, today);
 			planned = target_planned(series, kind, today, &month);
