@@ -186,11 +186,9 @@ static struct verdict validate(const struct event *event)
 	return verdict;
 }
 
-static struct verdict check_id(const struct event *event, struct view *view, struct effects *out)
+static struct verdict check_id(const struct episode *e)
 {
-	const struct alert *alert = view_at(view, 0);
-
-	return dedup_check(id_of(event), &alert->internal.ids, view, out);
+	return dedup_check(id_of(e->event), &e->alert->internal.ids, e->view, e->out);
 }
 
 static void remember_id(const struct episode *e)
@@ -274,7 +272,7 @@ static struct verdict on_changed(const struct event *event, struct view *view,
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
 	e.alert = view_at(view, 0);
-	verdict = check_id(event, view, out);
+	verdict = check_id(&e);
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
 	if (view_exists(view, 0) && event->time_ms < e.alert->internal.signal_ms)
@@ -287,17 +285,21 @@ static struct verdict on_changed(const struct event *event, struct view *view,
 
 /* ---- user actions ----------------------------------------------------------- */
 
-/* A user action takes effect at its arrival, regardless of the sender's clock. */
-static struct verdict check_user_action(const struct event *event, struct view *view,
-                                        struct effects *out)
+/* A user action takes effect at its arrival, regardless of the sender's clock. If the action is
+ * valid and new, this sets e->alert and records the event's ID. */
+static struct verdict accept_user_action(struct episode *e)
 {
-	struct verdict verdict = check_envelope(event);
+	struct verdict verdict = check_envelope(e->event);
 
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
-	if (!view_exists(view, 0))
+	if (!view_exists(e->view, 0))
 		return REJECT(REASON_ALERT_UNKNOWN, "/data/alert_key");
-	return check_id(event, view, out);
+	e->alert = view_at(e->view, 0);
+	verdict = check_id(e);
+	if (verdict.kind == VERDICT_APPLY)
+		remember_id(e);
+	return verdict;
 }
 
 /* The ID is recorded even if nothing is firing, so that a copy cannot acknowledge a later
@@ -306,13 +308,11 @@ static struct verdict on_acknowledged(const struct event *event, struct view *vi
                                       const struct reference *ref, struct effects *out)
 {
 	const struct alert_acknowledged *data = event->data;
-	struct verdict verdict = check_user_action(event, view, out);
 	struct episode e = { .view = view, .event = event, .ref = ref, .out = out };
+	struct verdict verdict = accept_user_action(&e);
 
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
-	e.alert = view_at(view, 0);
-	remember_id(&e);
 	if (!episode_acknowledge(&e, data->by, event->broker_ms))
 		effects_report_ignored(out, event->at.offset, "the alert was not firing");
 	return APPLY;
@@ -322,13 +322,11 @@ static struct verdict on_silenced(const struct event *event, struct view *view,
                                   const struct reference *ref, struct effects *out)
 {
 	const struct alert_silenced *data = event->data;
-	struct verdict verdict = check_user_action(event, view, out);
 	struct episode e = { .view = view, .event = event, .ref = ref, .out = out };
+	struct verdict verdict = accept_user_action(&e);
 
 	if (verdict.kind != VERDICT_APPLY)
 		return verdict;
-	e.alert = view_at(view, 0);
-	remember_id(&e);
 	if (event->time_ms < e.alert->internal.silenced_ms)
 		effects_report_ignored(out, event->at.offset, "the alert has a later silence");
 	else

@@ -12,22 +12,17 @@
 
 /* ---- settings --------------------------------------------------------------- */
 
-/* The built-in alerts and their default delays (docs/reference/rules/alerts.md). */
-static const struct {
-	struct str name;
-	int64_t for_minutes, keep_minutes;
-} built_in[] = {
-	{ STR_INIT("lead_sla"), 0, 0 },
-	{ STR_INIT("complaint_sla"), 0, 0 },
-	{ STR_INIT("claim_conflict"), 0, 0 },
-	{ STR_INIT("target_pace"), 1440, 1440 },
-	{ STR_INIT("target_missed"), 0, 0 },
-	{ STR_INIT("budget_threshold"), 0, 0 },
-	{ STR_INIT("cost_per_result_high"), 0, 0 },
-	{ STR_INIT("contact_breach"), 0, 0 },
-	{ STR_INIT("order_overpaid"), 0, 0 },
-};
-#define BUILT_IN_COUNT ARRAY_LENGTH(built_in)
+/* The names of these built-in alerts are reserved (docs/reference/rules/alerts.md). */
+static const struct str built_in[] = { STR_INIT("lead_sla"),
+	                               STR_INIT("complaint_sla"),
+	                               STR_INIT("claim_conflict"),
+	                               STR_INIT("target_pace"),
+	                               STR_INIT("target_missed"),
+	                               STR_INIT("budget_threshold"),
+	                               STR_INIT("cost_per_result_high"),
+	                               STR_INIT("contact_breach"),
+	                               STR_INIT("order_overpaid") };
+#define TARGET_PACE_DELAY_MS MS_PER_DAY /* The other reserved alerts have no default delay. */
 
 /*
  * These names are not reserved, because users could already have chosen them when they were added.
@@ -62,8 +57,8 @@ bool alert_is_ours(struct str name, const struct reference *ref, int64_t at_ms)
 	const struct rule_defined *rule;
 	unsigned place = 0;
 
-	for (size_t i = 0; i < BUILT_IN_COUNT; i++)
-		if (str_eq(built_in[i].name, name))
+	for (size_t i = 0; i < ARRAY_LENGTH(built_in); i++)
+		if (str_eq(built_in[i], name))
 			return true;
 	while (ref && (rule = reference_next_rule(ref, at_ms, &place)) != NULL)
 		if (rule->test.ptr && str_eq(rule->alert, name))
@@ -80,12 +75,8 @@ static struct settings settings_of(const struct episode *e, int64_t at_ms)
 
 	if (e->alert->internal.patient)
 		settings.for_ms = settings.keep_ms = DEBOUNCE_MS;
-	for (size_t i = 0; i < BUILT_IN_COUNT; i++) {
-		if (!str_eq(built_in[i].name, e->alert->name))
-			continue;
-		settings.for_ms = built_in[i].for_minutes * MS_PER_MINUTE;
-		settings.keep_ms = built_in[i].keep_minutes * MS_PER_MINUTE;
-	}
+	if (str_eq(e->alert->name, STR("target_pace")))
+		settings.for_ms = settings.keep_ms = TARGET_PACE_DELAY_MS;
 	while ((rule = reference_next_rule(e->ref, at_ms, &place)) != NULL) {
 		if (!str_eq(rule->alert, e->alert->name))
 			continue;

@@ -90,19 +90,12 @@ bool amount_can_change(const struct balance *balance, int64_t amount)
  * change can belong far from the end. */
 static uint32_t insertion_index(const struct balance *balance, struct change_at change)
 {
-	uint32_t low = 0, high = changes_in(balance);
+	const struct change_at *changes = changes_of(balance);
 
-	while (low < high) {
-		uint32_t middle = low + (high - low) / 2;
-		const struct change_at *there = &changes_of(balance)[middle];
-
-		if (there->time_ms < change.time_ms ||
-		    (there->time_ms == change.time_ms && there->amount <= change.amount))
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
+	return PARTITION_POINT(i, changes_in(balance),
+	                       changes[i].time_ms < change.time_ms ||
+	                               (changes[i].time_ms == change.time_ms &&
+	                                changes[i].amount <= change.amount));
 }
 
 static void forget_earliest(struct balance *balance)

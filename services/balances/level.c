@@ -4,6 +4,7 @@
  */
 #include "common/domain/alert_key.h"
 #include "services/balances/balance.h"
+#include "services/shared/fold.h"
 
 #define WARNING_PERCENT 80 /* This share of a credit limit raises a warning. */
 
@@ -33,11 +34,8 @@ static struct str level_of_account(const struct balance *account)
 
 void level_send_signal(const struct folding *f, struct signal signal)
 {
-	struct arena *arena = effects_arena(f->out);
-
-	signal.cause = arena_printf(arena, "%.*s/%d/%lld", STR_ARG(f->event->at.topic),
-	                            (int)f->event->at.partition, (long long)f->event->at.offset);
-	signal.alert_key = alert_key(arena, signal.name, &signal.labels);
+	signal.cause = event_place(f->event, f->out);
+	signal.alert_key = alert_key(effects_arena(f->out), signal.name, &signal.labels);
 	effects_entry(f->out, &balances_signals, signal.alert_key, &signal);
 }
 

@@ -7,8 +7,8 @@
 
 const struct output campaigns_signals = { SIGNALS_OUTPUT, .since = CAMPAIGNS_APPROVAL_DEADLINES };
 
-static void update_at(const struct event *event, int64_t now_ms, struct view *view,
-                      const struct reference *ref, struct effects *out)
+void approval_deadline_update(const struct event *event, int64_t now_ms, struct view *view,
+                              const struct reference *ref, struct effects *out)
 {
 	struct campaign *campaign = view_at(view, 0);
 	bool pending = str_eq(campaign->status, STR("submitted")) ||
@@ -29,12 +29,6 @@ static void update_at(const struct event *event, int64_t now_ms, struct view *vi
 	                      : NO_COUNTDOWN);
 }
 
-void approval_deadline_update(const struct event *event, struct view *view,
-                              const struct reference *ref, struct effects *out)
-{
-	update_at(event, event->broker_ms, view, ref, out);
-}
-
 int64_t approval_deadline_next_ms(const void *campaign)
 {
 	return countdown_next_ms(((const struct campaign *)campaign)->approval_deadline);
@@ -48,6 +42,6 @@ struct verdict approval_deadline_on_timer(const struct event *event, struct view
 
 	if (!countdown_is_due(campaign->approval_deadline, timer->due_ms))
 		return SKIP("nothing is due");
-	update_at(event, timer->due_ms, view, ref, out);
+	approval_deadline_update(event, timer->due_ms, view, ref, out);
 	return APPLY;
 }

@@ -12,8 +12,8 @@
 extern const struct output campaigns_signals;
 
 /* Starts, restarts or ends the deadline after a change of status. */
-void approval_deadline_update(const struct event *, struct view *, const struct reference *,
-                              struct effects *);
+void approval_deadline_update(const struct event *, int64_t now_ms, struct view *,
+                              const struct reference *, struct effects *);
 int64_t approval_deadline_next_ms(const void *campaign);
 fold_fn approval_deadline_on_timer;
 

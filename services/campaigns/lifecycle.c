@@ -175,9 +175,7 @@ struct verdict check_approver(const struct event *event, const struct reference 
 /* A campaign without an end may name the year 9999, whose last day can overflow a date. */
 static int64_t clamp_time(int64_t at_ms)
 {
-	if (at_ms < EARLIEST_EVENT_MS)
-		return EARLIEST_EVENT_MS;
-	return at_ms < END_DAY * MS_PER_DAY ? at_ms : END_DAY * MS_PER_DAY;
+	return MAX(EARLIEST_EVENT_MS, MIN(at_ms, END_DAY * MS_PER_DAY));
 }
 
 /* Costs can be booked before the approval. The budget is therefore sent in an empty row for each
@@ -302,7 +300,7 @@ struct verdict on_lifecycle(const struct event *event, struct view *view,
 		transition->apply(event, view);
 	if (campaign->budget_minor && str_eq(campaign->status, STR("approved")))
 		send_budget(campaign, event->broker_ms, ref, out);
-	rules_of(ref)->update_deadline(event, view, ref, out);
+	rules_of(ref)->update_deadline(event, event->broker_ms, view, ref, out);
 	if (!view_exists(view, 0))
 		campaign_index_add(event->key, out);
 	return APPLY;

@@ -115,12 +115,6 @@ static struct contact_suppressed evaluate(const struct request_context *ctx)
 
 /* ---- outputs ---------------------------------------------------------------- */
 
-static void emit(const struct request_context *ctx, const struct output *output, const void *data)
-{
-	contact_emit(ctx->out, output, ctx->event, ctx->requested->customer_key,
-	             ctx->requested->contact_id, data);
-}
-
 /* A new request for the same contact is answered again, but its suppression counts only once. */
 static bool is_first_suppression(const struct request_context *ctx)
 {
@@ -142,7 +136,8 @@ static void suppress(const struct request_context *ctx, struct contact_suppresse
 	why.campaign_id = ctx->requested->campaign_id;
 	why.channel_id = ctx->requested->channel_id;
 	why.offer_id = ctx->requested->offer_id;
-	emit(ctx, &suppressed_output, &why);
+	contact_emit(ctx->out, &suppressed_output, ctx->event, why.customer_key, why.contact_id,
+	             &why);
 	if (!is_first_suppression(ctx))
 		return;
 	measure_contacts(business_day(ctx->ref, ctx->event->time_ms),
@@ -169,7 +164,8 @@ static void forward(const struct request_context *ctx)
 	request.attribution_days = campaign->measured ? campaign->attribution_days : 0;
 	request.ends_ms = campaign->ends_ms;
 	ctx->capacity->taken++;
-	emit(ctx, &campaigns_requests, &request);
+	contact_emit(ctx->out, &campaigns_requests, ctx->event, request.customer_key,
+	             request.contact_id, &request);
 }
 
 /* Each request is answered once, even if the campaign does not exist yet. */

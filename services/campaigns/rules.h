@@ -15,8 +15,8 @@
 struct rules {
 	int64_t earliest_ms;
 	struct verdict (*check_approver)(const struct event *, const struct reference *);
-	void (*update_deadline)(const struct event *, struct view *, const struct reference *,
-	                        struct effects *);
+	void (*update_deadline)(const struct event *, int64_t now_ms, struct view *,
+	                        const struct reference *, struct effects *);
 	bool (*measures_lift)(const struct reference *);
 	struct cost (*cost_of)(const struct event *, const struct reference *);
 	conversion_fn *convert;

@@ -18,7 +18,7 @@ static struct verdict v3_check_approver(const struct event *event, const struct 
 /* ---- version 2 -------------------------------------------------------------- */
 
 /* An approval has no deadline. */
-static void v2_update_deadline(const struct event *event, struct view *view,
+static void v2_update_deadline(const struct event *event, int64_t now_ms, struct view *view,
                                const struct reference *ref, struct effects *out)
 {
 }

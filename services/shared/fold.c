@@ -4,22 +4,13 @@
 #include "common/base/must.h"
 #include "common/base/uuid.h"
 
-static struct verdict event_check_key(const struct event *event, struct str id, const char *pointer)
+struct verdict event_check_dated(const struct event *event, struct str id, const char *pointer,
+                                 int64_t earliest_ms)
 {
 	if (!event->key.ptr || !str_eq(event->key, id))
 		return REJECT(REASON_WRONG_KEY, pointer);
 	if (event->subject.ptr && !str_eq(event->subject, event->key))
 		return REJECT(REASON_WRONG_KEY, "/subject");
-	return APPLY;
-}
-
-struct verdict event_check_dated(const struct event *event, struct str id, const char *pointer,
-                                 int64_t earliest_ms)
-{
-	struct verdict verdict = event_check_key(event, id, pointer);
-
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
 	return event_check_time_from(event, earliest_ms);
 }
 
