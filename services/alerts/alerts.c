@@ -17,6 +17,7 @@
 #include "services/alerts/sources.h"
 #include "services/shared/features.h"
 #include "services/shared/dedup.h"
+#include "services/shared/verdict.h"
 #include "services/workers.h"
 
 /* ---- tables ----------------------------------------------------------------- */
@@ -179,11 +180,8 @@ static struct verdict check_changed(const struct event *event, const struct refe
 
 static struct verdict validate(const struct event *event)
 {
-	struct verdict verdict = check_envelope(event);
-
-	if (verdict.kind == VERDICT_APPLY && str_eq(event->type, STR("signal.changed")))
-		verdict = check_changed(event, NULL);
-	return verdict;
+	TRY_VERDICT(check_envelope(event));
+	return str_eq(event->type, STR("signal.changed")) ? check_changed(event, NULL) : APPLY;
 }
 
 static struct verdict check_id(const struct episode *e)
@@ -250,7 +248,6 @@ static struct verdict on_changed(const struct event *event, struct view *view,
                                  const struct reference *ref, struct effects *out)
 {
 	const struct signal_changed *changed = event->data;
-	struct verdict verdict = check_envelope(event);
 	struct episode e = { .view = view, .event = event, .ref = ref, .out = out };
 	struct signal signal = {
 		.alert_key = changed->alert_key,
@@ -267,14 +264,10 @@ static struct verdict on_changed(const struct event *event, struct view *view,
 		.reason = changed->reason,
 	};
 
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_changed(event, ref);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_envelope(event));
+	TRY_VERDICT(check_changed(event, ref));
 	e.alert = view_at(view, 0);
-	verdict = check_id(&e);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_id(&e));
 	if (view_exists(view, 0) && event->time_ms < e.alert->internal.signal_ms)
 		return SKIP("older than the last signal");
 	open_record(&e, &signal);
@@ -289,17 +282,13 @@ static struct verdict on_changed(const struct event *event, struct view *view,
  * valid and new, this sets e->alert and records the event's ID. */
 static struct verdict accept_user_action(struct episode *e)
 {
-	struct verdict verdict = check_envelope(e->event);
-
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_envelope(e->event));
 	if (!view_exists(e->view, 0))
 		return REJECT(REASON_ALERT_UNKNOWN, "/data/alert_key");
 	e->alert = view_at(e->view, 0);
-	verdict = check_id(e);
-	if (verdict.kind == VERDICT_APPLY)
-		remember_id(e);
-	return verdict;
+	TRY_VERDICT(check_id(e));
+	remember_id(e);
+	return APPLY;
 }
 
 /* The ID is recorded even if nothing is firing, so that a copy cannot acknowledge a later
@@ -309,10 +298,8 @@ static struct verdict on_acknowledged(const struct event *event, struct view *vi
 {
 	const struct alert_acknowledged *data = event->data;
 	struct episode e = { .view = view, .event = event, .ref = ref, .out = out };
-	struct verdict verdict = accept_user_action(&e);
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(accept_user_action(&e));
 	if (!episode_acknowledge(&e, data->by, event->broker_ms))
 		effects_report_ignored(out, event->at.offset, "the alert was not firing");
 	return APPLY;
@@ -323,10 +310,8 @@ static struct verdict on_silenced(const struct event *event, struct view *view,
 {
 	const struct alert_silenced *data = event->data;
 	struct episode e = { .view = view, .event = event, .ref = ref, .out = out };
-	struct verdict verdict = accept_user_action(&e);
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(accept_user_action(&e));
 	if (event->time_ms < e.alert->internal.silenced_ms)
 		effects_report_ignored(out, event->at.offset, "the alert has a later silence");
 	else

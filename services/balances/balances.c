@@ -13,6 +13,7 @@
 #include "services/balances/rules.h"
 #include "services/shared/dedup.h"
 #include "services/shared/fold.h"
+#include "services/shared/verdict.h"
 #include "services/workers.h"
 #include "services/shared/features.h"
 
@@ -134,12 +135,10 @@ static void reads_of_event(const struct event *event, struct reads *reads)
 static struct verdict validate(const struct event *event)
 {
 	const struct balance_counted *data = event->data;
-	struct verdict verdict = event_check(event, data->balance_id, "/data/balance_id");
 	enum balance_kind kind;
 	struct str id;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(event_check(event, data->balance_id, "/data/balance_id"));
 	if (!balance_id_parse(data->balance_id, &kind, &id))
 		return REJECT(REASON_BAD_FIELD, "/data/balance_id");
 	if (kind == BALANCE_ACCOUNT && data->location_id.ptr)
@@ -291,14 +290,9 @@ static struct verdict open_balance(struct folding *f)
 
 static struct verdict open_for_event(struct folding *f)
 {
-	struct verdict verdict = validate(f->event);
-
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = open_balance(f);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = dedup_check(event_id_of(f->event), &f->balance->internal.ids, f->view,
-		                      f->out);
-	return verdict;
+	TRY_VERDICT(validate(f->event));
+	TRY_VERDICT(open_balance(f));
+	return dedup_check(event_id_of(f->event), &f->balance->internal.ids, f->view, f->out);
 }
 
 /* Initializes a new balance. After the first count, the timer advances `today`. */
@@ -339,13 +333,12 @@ static struct verdict on_counted(const struct event *event, struct view *view,
 {
 	const struct balance_counted *counted = event->data;
 	struct folding f = { .view = view, .event = event, .ref = ref, .out = out };
-	struct verdict verdict = open_for_event(&f);
-	struct balance *balance = f.balance;
+	struct balance *balance;
 	int64_t before;
 	bool is_latest;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(open_for_event(&f));
+	balance = f.balance;
 	if (repeats_latest_count(balance, event->time_ms, counted->amount)) {
 		accept_event(&f); /* A redelivery must not undo a later correction. */
 		effects_keep_changes(out);
@@ -389,10 +382,8 @@ static struct verdict on_moved(const struct event *event, struct view *view,
 {
 	const struct balance_moved *moved = event->data;
 	struct folding f = { .view = view, .event = event, .ref = ref, .out = out };
-	struct verdict verdict = open_for_event(&f);
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(open_for_event(&f));
 	if (amount_has_counted(f.balance, event->time_ms)) {
 		record_past_movement(&f, moved->amount);
 		return SKIP("a later count already includes it");
@@ -447,10 +438,8 @@ static struct verdict on_threshold(const struct event *event, struct view *view,
                                    const struct reference *ref, struct effects *out)
 {
 	struct folding f = { .view = view, .event = event, .ref = ref, .out = out };
-	struct verdict verdict = open_balance(&f);
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(open_balance(&f));
 	if (!f.balance->has_amount)
 		return SKIP("the balance has no count");
 	evaluate(&f, false, str_of(NULL, 0), now_of(&f));

@@ -11,18 +11,16 @@
 #include "services/shared/fold.h"
 #include "services/shared/features.h"
 #include "services/shared/record_version.h"
+#include "services/shared/verdict.h"
 
 struct verdict check_cost(const struct event *event, int64_t earliest_ms)
 {
 	const struct cost_booked *booked = event->data;
-	struct verdict verdict =
-		event_check_dated(event, booked->cost_id, "/data/cost_id", earliest_ms);
 
-	if (verdict.kind == VERDICT_APPLY && booked->has_as_of_ms)
-		verdict = event_check_stated_time(event, booked->as_of_ms, "/data/as_of",
-		                                  earliest_ms);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(event_check_dated(event, booked->cost_id, "/data/cost_id", earliest_ms));
+	if (booked->has_as_of_ms)
+		TRY_VERDICT(event_check_stated_time(event, booked->as_of_ms, "/data/as_of",
+		                                    earliest_ms));
 	if (!booked->has_as_of_ms && booked->amount_minor == 0 && booked->impressions == 0 &&
 	    booked->clicks == 0 && booked->signups == 0 && booked->coupons_issued == 0)
 		return REJECT(REASON_BAD_MONEY, "/data/amount");
@@ -164,12 +162,10 @@ static struct verdict replace(struct cost cost, const struct event *event, struc
                               const struct reference *ref, struct effects *out)
 {
 	const struct cost_booked *booked = event->data;
-	struct verdict verdict = convert(&cost, event, ref);
 	struct cost *known = view_at(view, 0);
 	struct cost_internal internal = { 0 };
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(convert(&cost, event, ref));
 	if (known->cost_id.ptr)
 		add_to_aggregates(known, -1, ref, out);
 	if (booked->has_as_of_ms) {
@@ -193,22 +189,19 @@ struct verdict on_booked(const struct event *event, struct view *view, const str
                          struct effects *out)
 {
 	const struct cost_booked *booked = event->data;
-	struct verdict verdict = check_cost(event, rules_of(ref)->earliest_ms);
 	struct cost cost = rules_of(ref)->cost_of(event, ref), *known;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_cost(event, rules_of(ref)->earliest_ms));
 	known = view_at(view, 0);
 	if (!booked->has_as_of_ms)
 		return known->cost_id.ptr ? check_repeated(known, cost)
 		                          : replace(cost, event, view, ref, out);
 	if (known->internal)
-		verdict = record_version_check(&known->internal->version, booked->as_of_ms,
-		                               event->identity);
-	if (verdict.kind == VERDICT_APPLY && !(known->internal && is_unchanged(known, &cost)))
-		verdict = replace(cost, event, view, ref, out);
-	if (verdict.kind == VERDICT_APPLY)
-		record_version_keep(view_arena(view, 0), &known->internal->version,
-		                    booked->as_of_ms, event->identity);
-	return verdict;
+		TRY_VERDICT(record_version_check(&known->internal->version, booked->as_of_ms,
+		                                 event->identity));
+	if (!known->internal || !is_unchanged(known, &cost))
+		TRY_VERDICT(replace(cost, event, view, ref, out));
+	record_version_keep(view_arena(view, 0), &known->internal->version, booked->as_of_ms,
+	                    event->identity);
+	return APPLY;
 }

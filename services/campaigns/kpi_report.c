@@ -12,6 +12,7 @@
 #include "services/campaigns/campaigns.h"
 #include "services/shared/features.h"
 #include "services/shared/late_index.h"
+#include "services/shared/verdict.h"
 
 #define LISTED_EVENTS 64
 /* A period is scored a few days after its end, when later periods may already have values. */
@@ -57,13 +58,10 @@ static struct dedup_id id_of(const struct event *event)
 struct verdict check_kpi_report(const struct event *event)
 {
 	const struct kpi_reported *reported = event->data;
-	struct verdict verdict =
-		event_check_dated(event, reported->kpi_id, "/data/kpi_id", EARLIEST_EVENT_MS);
 	struct str kind, id;
 	int32_t end;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(event_check_dated(event, reported->kpi_id, "/data/kpi_id", EARLIEST_EVENT_MS));
 	if (!scope_parse(scope_of(reported), &kind, &id))
 		return REJECT(REASON_BAD_FIELD, "/data/scope");
 	if (!period_next_day(reported->period, &end) || end <= EARLIEST_EVENT_MS / MS_PER_DAY)
@@ -152,22 +150,16 @@ struct verdict on_kpi_reported(const struct event *event, struct view *view,
 {
 	const struct kpi_reported *reported = event->data;
 	const struct kpi_defined *kpi = reference_kpi(ref, reported->kpi_id, event->time_ms);
-	struct verdict verdict = check_kpi_report(event);
 	struct kpi_series_report *report;
 	struct kpi_series *series;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_kpi_report(event));
 	series = view_at(view, 0);
-	verdict = dedup_check(id_of(event), &series->internal.ids, view, out);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(dedup_check(id_of(event), &series->internal.ids, view, out));
 	if (!kpi)
 		return REJECT(REASON_KPI_UNKNOWN, "/data/kpi_id");
 	if (!FIND_BY(series->reports, period, reported->period))
-		verdict = add_period(event, kpi, view, ref);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+		TRY_VERDICT(add_period(event, kpi, view, ref));
 	dedup_add(id_of(event), &series->internal.ids, LISTED_EVENTS, view, out);
 	report = FIND_BY(series->reports, period, reported->period);
 	must(report);

@@ -17,6 +17,7 @@
 #include "services/shared/attribution_window.h"
 #include "services/shared/features.h"
 #include "services/shared/fold.h"
+#include "services/shared/verdict.h"
 
 /* ---- validation ------------------------------------------------------------- */
 
@@ -52,14 +53,13 @@ void reads_campaign(const struct event *event, struct reads *reads)
 
 struct verdict check_lifecycle(const struct event *event, int64_t earliest_ms)
 {
-	struct verdict verdict =
-		event_check_dated(event, campaign_id_of(event), "/data/campaign_id", earliest_ms);
 	const struct campaign_drafted *drafted = event->data;
 
-	if (verdict.kind == VERDICT_APPLY && str_eq(event->type, STR("campaign.drafted")) &&
-	    drafted->ends_ms <= drafted->starts_ms)
+	TRY_VERDICT(
+		event_check_dated(event, campaign_id_of(event), "/data/campaign_id", earliest_ms));
+	if (str_eq(event->type, STR("campaign.drafted")) && drafted->ends_ms <= drafted->starts_ms)
 		return REJECT(REASON_BAD_FIELD, "/data/ends");
-	return verdict;
+	return APPLY;
 }
 
 /* ---- the draft --------------------------------------------------------------- */
@@ -277,17 +277,12 @@ struct verdict on_lifecycle(const struct event *event, struct view *view,
                             const struct reference *ref, struct effects *out)
 {
 	const struct transition *transition = transition_of(event->type);
-	struct verdict verdict = check_lifecycle(event, rules_of(ref)->earliest_ms);
 	struct campaign *campaign;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_lifecycle(event, rules_of(ref)->earliest_ms));
 	campaign = view_at(view, 0);
-	verdict = check_duplicate(event, campaign, view, out);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = rules_of(ref)->check_approver(event, ref);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_duplicate(event, campaign, view, out));
+	TRY_VERDICT(rules_of(ref)->check_approver(event, ref));
 	if (!is_allowed(event, campaign->status))
 		return REJECT(REASON_WRONG_STATE, "/data/campaign_id");
 	dedup_add(id_of(event), &campaign->internal.ids, LIMIT_CAMPAIGN_EVENTS, view, out);

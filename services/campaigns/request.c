@@ -12,6 +12,7 @@
 #include "common/base/timestamp.h"
 #include "services/campaigns/campaigns.h"
 #include "services/campaigns/rules.h"
+#include "services/shared/verdict.h"
 
 #define EXPIRES_MS MS_PER_DAY /* the default lifetime of a request */
 #define EXPIRES_MAX_MS (7 * MS_PER_DAY)
@@ -40,13 +41,12 @@ static int32_t day_of(const struct event *event, const struct reference *ref)
 struct verdict check_request(const struct event *event, int64_t earliest_ms)
 {
 	const struct contact_requested *requested = event->data;
-	struct verdict verdict =
-		event_check_dated(event, requested->campaign_id, "/data/campaign_id", earliest_ms);
 
-	if (verdict.kind == VERDICT_APPLY && requested->has_expires_ms &&
-	    requested->expires_ms > event->time_ms + EXPIRES_MAX_MS)
+	TRY_VERDICT(
+		event_check_dated(event, requested->campaign_id, "/data/campaign_id", earliest_ms));
+	if (requested->has_expires_ms && requested->expires_ms > event->time_ms + EXPIRES_MAX_MS)
 		return REJECT(REASON_BAD_FIELD, "/data/expires");
-	return verdict;
+	return APPLY;
 }
 
 static struct dedup_id id_of(const struct event *event)
@@ -172,21 +172,17 @@ static void forward(const struct request_context *ctx)
 struct verdict on_requested(const struct event *event, struct view *view,
                             const struct reference *ref, struct effects *out)
 {
-	struct verdict verdict = check_request(event, rules_of(ref)->earliest_ms);
 	struct request_context ctx = {
 		.event = event, .requested = event->data, .view = view, .ref = ref, .out = out
 	};
 	struct contact_suppressed why;
 	struct campaign_requests *known;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_request(event, rules_of(ref)->earliest_ms));
 	known = view_at(view, 0);
 	ctx.campaign = view_at(view, 1);
 	ctx.capacity = view_at(view, 2);
-	verdict = dedup_check(id_of(event), &known->ids, view, out);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(dedup_check(id_of(event), &known->ids, view, out));
 	dedup_add(id_of(event), &known->ids, LIMIT_CAMPAIGN_REQUESTS, view, out);
 	why = evaluate(&ctx);
 	if (why.reason.ptr)

@@ -6,6 +6,7 @@
 #include "services/shared/conversion.h"
 #include "services/shared/fold.h"
 #include "services/shared/record_version.h"
+#include "services/shared/verdict.h"
 
 #define ALL_FIELDS ((1U << DEAL_FIELDS) - 1)
 
@@ -258,11 +259,9 @@ static struct verdict check_state(const struct deal_change *change)
 
 struct verdict deal_change_resolve(struct deal_change *change)
 {
-	struct verdict verdict = check_state(change);
 	uint32_t kept = 0;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_state(change));
 	if (change->kind == DEAL_AMENDMENT && change->fields & 1U << DEAL_WON_AMOUNT) {
 		if (change->at_ms < deal_closed_ms(&change->before))
 			kept = 1U << DEAL_WON_AMOUNT;

@@ -6,6 +6,7 @@
 #include "services/shared/countdown.h"
 #include "services/shared/dedup.h"
 #include "services/shared/fold.h"
+#include "services/shared/verdict.h"
 
 #define LISTED_EVENTS 16 /* [logic] */
 
@@ -102,16 +103,12 @@ struct verdict enquiry_on_event(const struct event *event, struct view *view,
 	struct customer_context ctx = {
 		.view = view, .ref = ref, .out = out, .event = event, .now_ms = event->broker_ms
 	};
-	struct verdict verdict = customer_check_envelope(event, EARLIEST_EVENT_MS);
 	const struct enquiry_received *received = is_receipt(event) ? event->data : NULL;
 	struct enquiry *enquiry;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(customer_check_envelope(event, EARLIEST_EVENT_MS));
 	enquiry = view_at(view, 0);
-	verdict = dedup_check(id_of(event), &enquiry->internal.ids, view, out);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(dedup_check(id_of(event), &enquiry->internal.ids, view, out));
 	if (received && !person_is_known(&ctx, event, received->payee_id))
 		return REJECT(REASON_PAYEE_UNKNOWN, "/data/payee_id");
 

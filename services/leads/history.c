@@ -8,6 +8,7 @@
 #include "services/leads/contact_report.h"
 #include "services/leads/contact_request.h"
 #include "services/leads/listing.h"
+#include "services/shared/verdict.h"
 
 const struct entity history_entity = {
 	.name = "history",
@@ -61,7 +62,6 @@ void history_remember(const struct customer_context *ctx, struct dedup_id id)
 struct verdict history_on_event(const struct event *event, struct view *view,
                                 const struct reference *ref, struct effects *out)
 {
-	struct verdict verdict = customer_check_envelope(event, rules_of(ref)->earliest_ms);
 	const struct handler *handler = handlers;
 	struct customer_context ctx = { .customer_key = event->key,
 		                        .view = view,
@@ -69,13 +69,11 @@ struct verdict history_on_event(const struct event *event, struct view *view,
 		                        .out = out,
 		                        .event = event,
 		                        .now_ms = event->broker_ms };
+	struct verdict verdict;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(customer_check_envelope(event, rules_of(ref)->earliest_ms));
 	ctx.customer = view_at(view, 0);
-	verdict = dedup_check(id_of(event), &ctx.customer->internal.ids, view, out);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(dedup_check(id_of(event), &ctx.customer->internal.ids, view, out));
 	while (!str_eq(handler->type, event->type))
 		handler++;
 	verdict = handler->apply(&ctx, event);

@@ -12,6 +12,7 @@
 #include "services/shared/features.h"
 #include "services/leads/pipeline.h"
 #include "services/shared/countdown.h"
+#include "services/shared/verdict.h"
 
 /* ---- aggregates -------------------------------------------------------------- */
 
@@ -83,17 +84,16 @@ static struct verdict validate_close_date(bool given, int32_t day)
 static struct verdict validate_opening(const struct event *event)
 {
 	const struct opportunity_opened *opened = event->data;
-	struct verdict verdict =
-		validate_close_date(opened->has_expected_close_day, opened->expected_close_day);
 
-	if (!opened->has_as_of_ms)
-		return opened->outcome.ptr ? REJECT(REASON_MISSING_FIELD, "/data/as_of") : verdict;
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = event_check_stated_time(event, opened->as_of_ms, "/data/as_of",
-		                                  EARLIEST_EVENT_MS);
-	if (verdict.kind != VERDICT_APPLY ||
-	    (!str_eq(opened->outcome, STR("won")) && !str_eq(opened->outcome, STR("lost"))))
-		return verdict;
+	if (!opened->has_as_of_ms && opened->outcome.ptr)
+		return REJECT(REASON_MISSING_FIELD, "/data/as_of");
+	TRY_VERDICT(
+		validate_close_date(opened->has_expected_close_day, opened->expected_close_day));
+	if (opened->has_as_of_ms)
+		TRY_VERDICT(event_check_stated_time(event, opened->as_of_ms, "/data/as_of",
+		                                    EARLIEST_EVENT_MS));
+	if (!str_eq(opened->outcome, STR("won")) && !str_eq(opened->outcome, STR("lost")))
+		return APPLY;
 	if (!opened->has_closed_at_ms)
 		return REJECT(REASON_MISSING_FIELD, "/data/closed_at");
 	return event_check_stated_time(event, opened->closed_at_ms, "/data/closed_at",
@@ -337,17 +337,12 @@ struct verdict on_opportunity(struct customer_context *ctx, const struct event *
 	};
 	struct deal_change change = deal_change_of(event, deal ? deal_as_stated(*deal) : blank,
 	                                           reference_zone(ctx->ref, INT64_MAX));
-	struct verdict verdict = opportunity_validate(event);
 
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_items(ctx, &change);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(opportunity_validate(event));
+	TRY_VERDICT(check_items(ctx, &change));
 	if (!is_owner_known(ctx, &change))
 		return REJECT(REASON_PAYEE_UNKNOWN, "/data/payee_id");
-	verdict = rules_of(ctx->ref)->resolve_deal_change(ctx, &change);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(rules_of(ctx->ref)->resolve_deal_change(ctx, &change));
 	if (!deal && !rules_of(ctx->ref)->can_add_item(ctx, ITEM_OPPORTUNITY))
 		return REJECT(REASON_CUSTOMER_LIMIT, "/data/opportunity_id");
 

@@ -152,7 +152,7 @@ static bool may_enter(const struct contest_defined *contest, const struct entran
 }
 
 /* Advances to the next contest that the entrant qualifies for, as defined at the end of its period.
- * The entrant's ending and the cursor must start at zero, which is PERIOD_DAY and has no contests. */
+ * The cursor and e->ending must start at zero. That ending is a day, which has no contests. */
 static bool next_contest(const struct reference *ref, int32_t month, struct entrant *e,
                          unsigned *cursor)
 {
