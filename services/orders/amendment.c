@@ -17,6 +17,7 @@
 #include "services/orders/lines.h"
 #include "services/orders/progress.h"
 #include "services/orders/rules.h"
+#include "services/shared/verdict.h"
 
 const struct text_field order_text_fields[TEXT_FIELDS] = {
 #define TEXT(field)                                                                          \
@@ -29,11 +30,6 @@ const struct text_field order_text_fields[TEXT_FIELDS] = {
 	TEXT(buyer_region_id), TEXT(stock_location_id),
 #undef TEXT
 };
-
-const struct order_amended *amended_of(const struct folding *f, const struct held *fact)
-{
-	return record_event_data(f, fact, &order_amended_type);
-}
 
 static bool is_removed(const struct order_amended *amended, struct str field)
 {
@@ -56,8 +52,6 @@ bool amendment_is_superseded(const struct order *order, struct str field, const 
 static struct verdict draft_amended(const struct folding *f, const struct order_amended *amended,
                                     const struct held *fact, struct order *draft)
 {
-	struct verdict verdict = APPLY;
-
 	*draft = *f->order;
 	if (amended->has_amount_minor && !amendment_is_superseded(f->order, STR("amount"), fact))
 		f->rules->set_price(f, draft, PRICE_OF(amended));
@@ -66,8 +60,8 @@ static struct verdict draft_amended(const struct folding *f, const struct order_
 		draft->discount_amount_minor = amended->discount_amount_minor;
 	if (amended->exchange_rate.ptr &&
 	    !amendment_is_superseded(f->order, STR("exchange_rate"), fact))
-		verdict = f->rules->set_rate(f, draft, amended->exchange_rate);
-	return verdict.kind == VERDICT_APPLY ? draft_check(draft) : verdict;
+		TRY_VERDICT(f->rules->set_rate(f, draft, amended->exchange_rate));
+	return draft_check(draft);
 }
 
 /* ---- order.amended: may it be applied? ------------------------------------------------ */
@@ -115,10 +109,8 @@ static struct verdict check_amount(const struct folding *f, const struct order_a
 static struct verdict check_splits(const struct folding *f, const struct order_amended *amended)
 {
 	struct order_split frozen[LIMIT_SPLITS];
-	struct verdict verdict = check_payees(&amended->splits);
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_payees(&amended->splits));
 	if (f->order->internal.former.count + 2 * LIMIT_SPLITS > MAX_ORDER_PAYEES)
 		return REJECT(REASON_ORDER_LIMIT, "/data/splits");
 	return crediting_freeze(f->order, &amended->splits, f->order->created_ms, f->ref, frozen);
@@ -126,32 +118,22 @@ static struct verdict check_splits(const struct folding *f, const struct order_a
 
 struct verdict check_amended_alone(const struct order_amended *amended)
 {
-	struct verdict verdict = check_named(amended);
-
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_payees(&amended->splits);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = overlays_check_alone(&amended->overlays);
-	if (verdict.kind == VERDICT_APPLY && amended->has_amount_minor)
-		verdict = price_check(PRICE_OF(amended));
-	return verdict;
+	TRY_VERDICT(check_named(amended));
+	TRY_VERDICT(check_payees(&amended->splits));
+	TRY_VERDICT(overlays_check_alone(&amended->overlays));
+	return amended->has_amount_minor ? price_check(PRICE_OF(amended)) : APPLY;
 }
 
 struct verdict check_amended(const struct folding *f, const struct held *fact)
 {
-	const struct order_amended *amended = amended_of(f, fact);
-	struct verdict verdict = check_named(amended);
+	const struct order_amended *amended = record_event_data(f, fact, &order_amended_type);
 	struct order draft;
 
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_amount(f, amended);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = draft_amended(f, amended, fact, &draft);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_splits(f, amended);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = f->rules->check_amended_overlays(f, &amended->overlays);
-	return verdict;
+	TRY_VERDICT(check_named(amended));
+	TRY_VERDICT(check_amount(f, amended));
+	TRY_VERDICT(draft_amended(f, amended, fact, &draft));
+	TRY_VERDICT(check_splits(f, amended));
+	return f->rules->check_amended_overlays(f, &amended->overlays);
 }
 
 /* ---- order.amended: the new values ------------------------------------------------------ */
@@ -247,7 +229,7 @@ void price_adopt_rules(const struct folding *f)
 
 void apply_amended(const struct folding *f, const struct held *fact)
 {
-	const struct order_amended *amended = amended_of(f, fact);
+	const struct order_amended *amended = record_event_data(f, fact, &order_amended_type);
 	struct order *order = f->order;
 	struct str partner_id = order->partner_id;
 	bool names_partner = amend_texts(f, amended, fact);

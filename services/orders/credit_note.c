@@ -11,6 +11,7 @@
 #include "services/orders/rules.h"
 #include "services/orders/timeline.h"
 #include "services/shared/fold.h"
+#include "services/shared/verdict.h"
 
 const struct refund_rules current_refund_rules = {
 	.needs_timeline = order_has_deductions,
@@ -66,13 +67,11 @@ struct verdict check_credited(const struct folding *f, const struct held *fact)
 	const struct order_credited *credited = record_event_data(f, fact, &order_credited_type);
 	const struct order_credit_list *credits = &f->order->credits;
 	const struct order_credit *known = record_credit(f->order, fact->credit_id);
-	struct verdict verdict = check_credited_alone(credited);
 	uint32_t line_count = credited->lines.count;
 
 	if (!str_eq(f->order->currency, credited->currency))
 		return REJECT(REASON_CURRENCY_MISMATCH, "/data/currency");
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(check_credited_alone(credited));
 	if (known && !record_event_is_later(fact, known->time_ms, known->event_id))
 		return sets_date(known, credited, fact)
 		               ? APPLY

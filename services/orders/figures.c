@@ -17,16 +17,6 @@ struct measure_sink orders_measure_sink(const struct folding *f)
 	return (struct measure_sink){ put_measure, f->out };
 }
 
-static struct change change_at(const struct folding *f, int64_t at_ms, enum money money)
-{
-	return (struct change){
-		.time_ms = at_ms,
-		.day = business_day(f->ref, at_ms),
-		.money = money,
-		.ranked = reference_boards(f->ref).measures != 0,
-	};
-}
-
 /* A role counts only for people who were effective. */
 static bool is_counted(const struct party *party, const struct order_split *payee)
 {
@@ -109,12 +99,15 @@ static void send_figures(const struct folding *f, const struct side *side, int64
 		return;
 	for (uint32_t i = 0; i < side->party->count; i++)
 		moved_minor[i] = sign * moved(side, i);
-	change = change_at(f, entry->time_ms, entry->money);
+	change = (struct change){ .time_ms = entry->time_ms,
+		                  .day = business_day(f->ref, entry->time_ms),
+		                  .money = entry->money,
+		                  .role = side->party->role,
+		                  .ranked = reference_boards(f->ref).measures != 0 };
 	if (entry->kind < ENTRY_MONEY && entry->money != MONEY_SIGNED_NET) {
 		counts = counts_of(entry, sign);
 		change.counts = &counts;
 	}
-	change.role = side->party->role;
 	send(f, side, &change, sign * moved_in_all(entry), moved_minor);
 }
 

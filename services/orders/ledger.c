@@ -252,12 +252,11 @@ static int64_t sum_of(const struct account *account, const int64_t *shares)
 static void count_first_line(struct credit *credit, const struct side *side,
                              const struct account *account)
 {
-	int64_t shares[LIMIT_SPLITS];
+	int64_t share = party_share(side->party, account->shares,
+	                            line_quantity_milli(account->first_line) * (PIECE / MILLI));
 
-	crediting_shares(side->party->payees, side->party->count,
-	                 line_quantity_milli(account->first_line) * (PIECE / MILLI), shares);
-	credit->net_before_minor = side->entry->before ? sum_of(account, shares) : 0;
-	credit->net_after_minor = side->entry->after ? sum_of(account, shares) : 0;
+	credit->net_before_minor = side->entry->before ? share : 0;
+	credit->net_after_minor = side->entry->after ? share : 0;
 }
 
 static bool changes_nothing(const struct credit *credit)

@@ -1,23 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/orders/lines.h"
 
+#include <inttypes.h>
+
 #include "common/base/array.h"
 #include "common/base/limits.h"
 #include "common/base/must.h"
 #include "common/base/sort.h"
 #include "common/domain/money.h"
 #include "services/shared/fold.h"
+#include "services/shared/verdict.h"
 
 /* ---- validation -------------------------------------------------------------- */
 
 static bool is_amount(int64_t x_minor)
 {
 	return x_minor >= -LIMIT_AMOUNT && x_minor <= LIMIT_AMOUNT;
-}
-
-static int64_t magnitude(int64_t x)
-{
-	return x < 0 ? -x : x;
 }
 
 /* Returns false if the line's amount is out of range. */
@@ -65,8 +63,8 @@ int64_t lines_shortfall(const struct line_taxes *sums, int64_t revenue_minor, in
 
 	if (line_taxes_mode(sums, revenue_minor, tax_minor) == LINE_TAX_INCLUDED)
 		nearest_minor += sums->tax_minor;
-	return magnitude(net_minor + tax_minor) < magnitude(nearest_minor) ? net_minor + tax_minor
-	                                                                   : nearest_minor;
+	return imaxabs(net_minor + tax_minor) < imaxabs(nearest_minor) ? net_minor + tax_minor
+	                                                               : nearest_minor;
 }
 
 /* The difference that the largest goods line, or the first of several, absorbs. */
@@ -93,12 +91,12 @@ static bool find_rounding(const struct price *price, struct rounding *out)
 		}
 		line_taxes_add(&sums, line_minor, line->has_line_tax_amount_minor,
 		               line->line_tax_amount_minor);
-		items += (magnitude(line->quantity_milli) + MILLI - 1) / MILLI;
+		items += (imaxabs(line->quantity_milli) + MILLI - 1) / MILLI;
 	}
 	rest_minor = lines_shortfall(&sums, revenue_of(price), price->tax_minor);
 	out->amount_minor = rest_minor;
 	return rest_minor == 0 ||
-	       (magnitude(rest_minor) < items && is_amount(largest_minor + rest_minor));
+	       (imaxabs(rest_minor) < items && is_amount(largest_minor + rest_minor));
 }
 
 /* Fills in tax and shipping from the lines of those kinds, and checks the totals. */
@@ -132,10 +130,8 @@ struct verdict price_check(struct price price)
 struct verdict price_check_restated(struct price price, const struct order *order)
 {
 	struct rounding rounding;
-	struct verdict verdict = complete(&price, &rounding);
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(complete(&price, &rounding));
 	if (order->has_tax_amount_minor && !price.has_tax)
 		return REJECT(REASON_MISSING_FIELD, "/data/tax_amount");
 	if (order->has_shipping_amount_minor && !price.has_shipping && !price.lines.items)
@@ -347,8 +343,7 @@ void draft_store(const struct folding *f, const struct order *draft)
 	order->has_discount_amount_minor = draft->discount_amount_minor != 0;
 	order->has_revenue_minor = draft->has_revenue_minor;
 	if (order->has_revenue_minor)
-		order->revenue_minor = order->amount_minor - order->tax_amount_minor -
-		                       order->shipping_amount_minor;
+		order->revenue_minor = REVENUE_OF(order);
 	if (draft->exchange && order->exchange != draft->exchange) {
 		order->exchange =
 			view_push(f->view, 0, &(struct list){ 0 }, sizeof(*order->exchange));

@@ -54,14 +54,10 @@ void add_milestone(const struct folding *f, const struct held *fact)
 /* A single milestone of a type is kept in the order's own fields. The second one lists both. */
 void keep_milestone(const struct folding *f, const struct held *fact)
 {
-	const struct order_milestone_list *list = &f->order->milestones;
 	const struct milestone before = record_milestone(f->order, step_of(fact->type));
-	uint32_t i = 0;
 
 	if (*before.has_at_ms) {
-		while (i < list->count && !str_eq(list->items[i].type, before.type))
-			i++;
-		if (i == list->count)
+		if (!FIND_BY(f->order->milestones, type, before.type))
 			add_to_list(f, before.type, *before.at_ms, *before.total_minor);
 		add_to_list(f, before.type, fact->time_ms, fact->amount_minor);
 	}

@@ -33,6 +33,7 @@
 #include "services/workers.h"
 #include "services/orders/deadlines.h"
 #include "services/shared/countdown.h"
+#include "services/shared/verdict.h"
 
 /* ---- what the worker is ---------------------------------------------------- */
 
@@ -182,13 +183,10 @@ static void reads_recalculated(const struct event *event, struct reads *reads)
 
 struct verdict order_check_envelope(const struct event *event, int64_t earliest_ms)
 {
-	struct verdict verdict =
-		event_check_dated(event, order_id_of(event), "/data/order_id", earliest_ms);
 	const struct order_credited *credited = event->data;
 	const struct order_redated *redated = event->data;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(event_check_dated(event, order_id_of(event), "/data/order_id", earliest_ms));
 	if (str_eq(event->type, STR("order.redated")))
 		return event_check_stated_time(event, redated->ordered_at_ms, "/data/ordered_at",
 		                               EARLIEST_EVENT_MS);
@@ -414,10 +412,8 @@ static struct str data_to_hold(const struct folding *f, enum step step)
 static struct verdict check_step(const struct folding *f, const struct step_rules *rules,
                                  enum step step, const struct held *fact, bool ready)
 {
-	struct verdict verdict = ready ? check_ready(f, rules, step, fact) : APPLY;
-
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	if (ready)
+		TRY_VERDICT(check_ready(f, rules, step, fact));
 	if (!fact->has_as_of_ms && !ids_have_room(f, step))
 		return REJECT(REASON_ORDER_LIMIT, "");
 	if (!ready && f->order->internal.held.count == LIMIT_ORDER_HELD)
@@ -458,13 +454,11 @@ static struct verdict on_step(const struct event *event, struct view *view,
 	struct held fact = fact_of(event, step);
 	struct folding f = folding_of(event, view, ref, out);
 	const struct step_rules *rules;
-	struct verdict verdict = f.rules->admit_step(event, f.rules->earliest_ms);
+	struct verdict verdict;
 	bool ready;
 
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_as_of(event, &fact);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(f.rules->admit_step(event, f.rules->earliest_ms));
+	TRY_VERDICT(check_as_of(event, &fact));
 	f.order = view_at(view, 0);
 	f.data = event->data;
 	if (step == STEP_ORDER_VOID && fact.has_as_of_ms)
@@ -479,10 +473,8 @@ static struct verdict on_step(const struct event *event, struct view *view,
 	                            : f.rules->check_duplicate(f.order, event);
 	if (verdict.kind == VERDICT_SKIP && fact.has_as_of_ms)
 		return transfer_version_note_older(&f, &fact) ? APPLY : verdict;
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_step(&f, rules, step, &fact, ready);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(verdict);
+	TRY_VERDICT(check_step(&f, rules, step, &fact, ready));
 
 	order_open(&f, event);
 	if (fact.has_as_of_ms)
@@ -524,53 +516,27 @@ static bool has_version_fields(const struct order_created *created)
 
 static struct verdict check_alone(const struct event *event)
 {
-	struct verdict verdict = order_check_envelope(event, EARLIEST_EVENT_MS);
-
-	if (verdict.kind == VERDICT_APPLY &&
-	    (str_eq(event->type, STR("order.created")) || event_is_credit_note(event))) {
+	TRY_VERDICT(order_check_envelope(event, EARLIEST_EVENT_MS));
+	if (str_eq(event->type, STR("order.created")) || event_is_credit_note(event)) {
 		const struct order_created *created = event->data;
 
-		verdict = check_payees(&created->splits);
-		if (verdict.kind == VERDICT_APPLY)
-			verdict = price_check(PRICE_OF(created));
-		if (verdict.kind == VERDICT_APPLY)
-			verdict = overlays_check_alone(&created->overlays);
-		if (verdict.kind == VERDICT_APPLY && has_version_fields(created))
-			verdict = version_check_alone(event);
-	} else if (verdict.kind == VERDICT_APPLY && input_find(inputs, event->type)) {
+		TRY_VERDICT(check_payees(&created->splits));
+		TRY_VERDICT(price_check(PRICE_OF(created)));
+		TRY_VERDICT(overlays_check_alone(&created->overlays));
+		return has_version_fields(created) ? version_check_alone(event) : APPLY;
+	}
+	if (input_find(inputs, event->type)) {
 		struct held fact = fact_of(event, step_of(event->type));
 
-		verdict = check_as_of(event, &fact);
+		TRY_VERDICT(check_as_of(event, &fact));
 	}
-	if (verdict.kind == VERDICT_APPLY && str_eq(event->type, STR("order.amended")))
-		verdict = check_amended_alone(event->data);
-	if (verdict.kind == VERDICT_APPLY && str_eq(event->type, STR("payment.refunded")))
-		verdict = check_refund_alone(event->data);
-	if (verdict.kind == VERDICT_APPLY && str_eq(event->type, STR("order.credited")))
-		verdict = check_credited_alone(event->data);
-	return verdict;
-}
-
-/* Also prepares the order's price and exchange rate in the draft. */
-static struct verdict check_created(const struct folding *f, const struct order_created *created,
-                                    struct order *draft)
-{
-	struct verdict verdict;
-
-	if (f->order->has_created_ms)
-		return REJECT(REASON_ORDER_EXISTS, "/data/order_id");
-	verdict = f->rules->set_rate(f, draft, created->exchange_rate);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_payees(&created->splits);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = f->rules->check_price(PRICE_OF(created));
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
-	if (!ids_have_room(f, STEP_SUBSCRIPTION))
-		return REJECT(REASON_ORDER_LIMIT, "");
-	f->rules->set_price(f, draft, PRICE_OF(created));
-	draft->discount_amount_minor = created->discount_amount_minor;
-	return draft_check(draft);
+	if (str_eq(event->type, STR("order.amended")))
+		return check_amended_alone(event->data);
+	if (str_eq(event->type, STR("payment.refunded")))
+		return check_refund_alone(event->data);
+	if (str_eq(event->type, STR("order.credited")))
+		return check_credited_alone(event->data);
+	return APPLY;
 }
 
 static void keep_created(const struct folding *f, const struct order_created *created,
@@ -607,14 +573,20 @@ struct verdict creation_check(const struct folding *f, const struct event *event
                               struct order *draft, struct order_split *frozen)
 {
 	const struct order_created *created = event->data;
-	struct verdict verdict;
 
 	*draft = (struct order){ .currency = created->currency, .created_ms = event->time_ms };
-	verdict = check_created(f, created, draft);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = crediting_freeze(f->order, &created->splits, event->time_ms, f->ref,
-		                           frozen);
-	return verdict.kind == VERDICT_APPLY ? overlays_check(f, &created->overlays) : verdict;
+	if (f->order->has_created_ms)
+		return REJECT(REASON_ORDER_EXISTS, "/data/order_id");
+	TRY_VERDICT(f->rules->set_rate(f, draft, created->exchange_rate));
+	TRY_VERDICT(check_payees(&created->splits));
+	TRY_VERDICT(f->rules->check_price(PRICE_OF(created)));
+	if (!ids_have_room(f, STEP_SUBSCRIPTION))
+		return REJECT(REASON_ORDER_LIMIT, "");
+	f->rules->set_price(f, draft, PRICE_OF(created));
+	draft->discount_amount_minor = created->discount_amount_minor;
+	TRY_VERDICT(draft_check(draft));
+	TRY_VERDICT(crediting_freeze(f->order, &created->splits, event->time_ms, f->ref, frozen));
+	return overlays_check(f, &created->overlays);
 }
 
 void creation_store(const struct folding *f, const struct event *event, const struct order *draft,
@@ -637,23 +609,18 @@ static struct verdict on_created(const struct event *event, struct view *view,
 {
 	struct folding f = folding_of(event, view, ref, out);
 	bool is_version = has_version_fields(event->data);
-	struct verdict verdict =
-		is_version ? check_alone(event) : order_check_envelope(event, f.rules->earliest_ms);
 	struct held fact = held_of(event);
 	struct order draft;
 	struct order_split frozen[LIMIT_SPLITS];
 	const struct ledger *before;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(is_version ? check_alone(event)
+	                       : order_check_envelope(event, f.rules->earliest_ms));
 	f.order = view_at(view, 0);
 	if (is_version)
 		return on_order_version(&f, event);
-	verdict = f.rules->check_duplicate(f.order, event);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = creation_check(&f, event, &draft, frozen);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(f.rules->check_duplicate(f.order, event));
+	TRY_VERDICT(creation_check(&f, event, &draft, frozen));
 
 	order_open(&f, event);
 	f.rules->remember_creation(&f, &fact);

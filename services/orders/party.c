@@ -4,6 +4,7 @@
 #include "common/domain/payee.h"
 #include "services/shared/fold.h"
 #include "services/orders/rules.h"
+#include "services/shared/verdict.h"
 
 /* ---- terms ------------------------------------------------------------------- */
 
@@ -95,10 +96,8 @@ struct verdict overlays_check(const struct folding *f,
                               const struct order_created_overlay_list *overlays)
 {
 	const struct order *order = f->order;
-	struct verdict verdict = overlays_check_alone(overlays);
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(overlays_check_alone(overlays));
 	for (uint32_t i = 0; i < overlays->count; i++) {
 		if (!f->rules->knows_overlay(f->ref, overlays->items[i].payee_id))
 			return REJECT(REASON_PAYEE_UNKNOWN, paths[i].payee);
@@ -156,10 +155,9 @@ static void keep_partner(const struct folding *f, const struct order_split *froz
 	f->order->partner = NULL;
 	if (!frozen->plan_id.ptr)
 		return;
-	f->order->partner = VIEW_PUSH(f->view, 0, &alone);
-	*f->order->partner = *frozen;
+	record_keep_splits(f, &alone, frozen, 1);
+	f->order->partner = alone.items;
 	f->order->partner->weight = 1;
-	view_keep_texts(f->view, 0, &order_split_type, f->order->partner);
 }
 
 void partner_keep(const struct folding *f, struct str before)

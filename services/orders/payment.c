@@ -9,7 +9,6 @@
 #include "common/base/sort.h"
 #include "common/base/timestamp.h"
 #include "common/reference/schema.h"
-#include "common/runtime/held.h"
 #include "services/shared/fold.h"
 #include "services/orders/corrections.h"
 #include "services/orders/debt.h"
@@ -158,10 +157,8 @@ const struct payment_refunded *refund_details(const struct folding *f, const str
 {
 	static const struct payment_refunded none;
 
-	if (f->data)
-		return f->data;
-	return fact->data.ptr ? held_event(fact, &payment_refunded_type, f->topic, f->out).data
-	                      : &none;
+	return f->data || fact->data.ptr ? record_event_data(f, fact, &payment_refunded_type)
+	                                 : &none;
 }
 
 static int returned_cmp(const void *one, const void *other)

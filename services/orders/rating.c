@@ -100,11 +100,6 @@ static int64_t share_at(const struct builder *b, const struct position *at, int6
 	return b->side->order->credit_note ? -sum : sum;
 }
 
-static void add_part(struct builder *b, struct credit_part part)
-{
-	LIST_APPEND(b->arena, b->parts, part);
-}
-
 static bool is_all_revenue(const struct goods *goods)
 {
 	return !goods || ((goods == goods->ordered || goods->credited) &&
@@ -125,7 +120,8 @@ static void add_base_rate(struct builder *b)
 	if (is_all_revenue(from->goods) && is_all_revenue(from->later.goods) &&
 	    is_all_revenue(to->goods) && is_all_revenue(to->later.goods))
 		return;
-	add_part(b, (struct credit_part){ .before_minor = revenue_share(b, from),
+	LIST_APPEND(b->arena, b->parts,
+	            (struct credit_part){ .before_minor = revenue_share(b, from),
 	                                  .after_minor = revenue_share(b, to) });
 }
 
@@ -172,7 +168,7 @@ static void add_component(struct builder *b, const struct rating *rating, uint32
 		};
 
 		if (part.before_minor != 0 || part.after_minor != 0)
-			add_part(b, part);
+			LIST_APPEND(b->arena, b->parts, part);
 	}
 }
 

@@ -94,8 +94,6 @@ struct order_amendment *amendment_last(const struct order *, struct str field);
 void splits_replace(const struct folding *, const struct order_split *frozen, uint32_t count);
 /* Adopts the credit rules for exchanges and line taxes, which the superseded rules do not know. */
 void price_adopt_rules(const struct folding *);
-/* Returns the event's data, decoding it if the event was held. */
-const struct order_amended *amended_of(const struct folding *, const struct held *fact);
 /* These checks need neither the order nor reference data. */
 struct verdict check_amended_alone(const struct order_amended *);
 step_check check_amended;

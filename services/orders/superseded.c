@@ -377,7 +377,6 @@ static void v2_apply_delivered(const struct folding *f, const struct held *fact)
 
 static struct verdict v2_check_cancelled(const struct folding *f, const struct held *fact)
 {
-	(void)fact;
 	return f->order->has_cancelled_ms ? SKIP("cancelled before") : APPLY;
 }
 

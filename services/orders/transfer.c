@@ -10,6 +10,7 @@
 #include "services/orders/rules.h"
 #include "services/shared/fold.h"
 #include "services/shared/record_version.h"
+#include "services/shared/verdict.h"
 
 #define MAX_STATES 8 /* [logic] */
 
@@ -339,7 +340,6 @@ static struct verdict draft_event(const struct folding *f, const struct held *fa
 {
 	const struct order_transfer *payment;
 	struct order_transfer *t;
-	struct verdict verdict = APPLY;
 	int64_t before_minor;
 
 	*d = cash_open(f);
@@ -349,18 +349,16 @@ static struct verdict draft_event(const struct folding *f, const struct held *fa
 	if (fact->has_as_of_ms)
 		report_version(&d->cash, t, fact, effects_arena(f->out));
 	else if (payment && payment->removal && !payment->version)
-		verdict = SKIP("payment voided");
+		return SKIP("payment voided");
 	else if (is_void(fact))
-		verdict = report_void(f, t, fact);
+		TRY_VERDICT(report_void(f, t, fact));
 	else if (t->amount_minor || t->deleted)
-		verdict = check_known(f, t, fact);
-	if (verdict.kind == VERDICT_APPLY && (fact->has_as_of_ms || !is_void(fact)))
-		verdict = set_values(f, t, fact);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = cash_derive(d);
-	if (verdict.kind != VERDICT_APPLY || !t->refund_id.ptr || is_void(fact) ||
-	    uncovered_minor(&d->cash.doubts) <= before_minor)
-		return verdict;
+		TRY_VERDICT(check_known(f, t, fact));
+	if (fact->has_as_of_ms || !is_void(fact))
+		TRY_VERDICT(set_values(f, t, fact));
+	TRY_VERDICT(cash_derive(d));
+	if (!t->refund_id.ptr || is_void(fact) || uncovered_minor(&d->cash.doubts) <= before_minor)
+		return APPLY;
 	/* A version that has not arrived yet may raise the payment, or lower another refund. */
 	return payment && !payment->version && !fact->has_as_of_ms
 	               ? REJECT(REASON_OVER_REFUND, "/data/amount")

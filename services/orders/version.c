@@ -14,6 +14,7 @@
 #include "services/orders/rules.h"
 #include "services/shared/fold.h"
 #include "services/shared/record_version.h"
+#include "services/shared/verdict.h"
 
 struct version {
 	const struct folding *f;
@@ -53,7 +54,6 @@ struct verdict version_check_alone(const struct event *event)
 		{ sent->has_paid_at_ms, sent->paid_at_ms, "/data/paid_at" },
 		{ sent->has_refunded_at_ms, sent->refunded_at_ms, "/data/refunded_at" },
 	};
-	struct verdict verdict = APPLY;
 
 	if (!sent->has_as_of_ms)
 		return REJECT(REASON_MISSING_FIELD, "/data/as_of");
@@ -66,11 +66,11 @@ struct verdict version_check_alone(const struct event *event)
 	if (event_is_credit_note(event) && (sent->paid_minor || sent->refunded_minor))
 		return REJECT(REASON_NOT_AN_ORDER,
 		              sent->paid_minor ? "/data/paid" : "/data/refunded");
-	for (size_t i = 0; i < ARRAY_LENGTH(times) && verdict.kind == VERDICT_APPLY; i++)
+	for (size_t i = 0; i < ARRAY_LENGTH(times); i++)
 		if (times[i].is_stated)
-			verdict = event_check_stated_time(event, times[i].time_ms, times[i].path,
-			                                  EARLIEST_EVENT_MS);
-	return verdict;
+			TRY_VERDICT(event_check_stated_time(event, times[i].time_ms, times[i].path,
+			                                    EARLIEST_EVENT_MS));
+	return APPLY;
 }
 
 static void state_payees(struct order *stated, const struct order_created *sent,
@@ -104,8 +104,7 @@ static struct verdict state_values(struct version *v)
 	*stated = *f->order;
 	f->rules->set_price(f, stated, PRICE_OF(sent));
 	state_payees(stated, sent, effects_arena(f->out));
-	for (const struct text_field *t = order_text_fields; t < order_text_fields + TEXT_FIELDS;
-	     t++)
+	FOR_EACH_N (const struct text_field, t, order_text_fields, TEXT_FIELDS)
 		record_set_text(stated, t->order, record_text_at(sent, t->created));
 	debt_set_pay_by(stated, sent->pay_by_day);
 	stated->has_pay_by_day = sent->has_pay_by_day;
@@ -146,11 +145,10 @@ static struct verdict draft_replacement(struct version *v)
 	static const struct order_created_overlay_list no_overlays;
 	const struct folding *f = v->f;
 	struct order *draft = &v->draft;
-	struct verdict verdict = state_values(v);
-	bool is_redated = changes(v, STR("ordered_at"));
+	bool is_redated;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(state_values(v));
+	is_redated = changes(v, STR("ordered_at"));
 	if (is_redated)
 		draft->created_ms = v->stated.created_ms;
 	if (changes(v, STR("amount")))
@@ -159,15 +157,11 @@ static struct verdict draft_replacement(struct version *v)
 		draft->discount_amount_minor = v->sent->discount_amount_minor;
 	if (changes(v, STR("exchange_rate")) ||
 	    (is_redated && !is_protected(v, STR("exchange_rate"))))
-		verdict = f->rules->set_rate(f, draft, v->sent->exchange_rate);
+		TRY_VERDICT(f->rules->set_rate(f, draft, v->sent->exchange_rate));
 	if (is_redated)
 		f->rules->refresh(f, draft);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = draft_sellers(v, is_redated);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = overlays_check(f, changes(v, STR("overlays")) ? &v->sent->overlays
-		                                                        : &no_overlays);
-	return verdict;
+	TRY_VERDICT(draft_sellers(v, is_redated));
+	return overlays_check(f, changes(v, STR("overlays")) ? &v->sent->overlays : &no_overlays);
 }
 
 static struct verdict draft_cash(struct version *v)
@@ -189,26 +183,21 @@ static struct verdict draft_cash(struct version *v)
 static struct verdict draft_version(struct version *v, const struct event *event)
 {
 	const struct order *order = v->f->order;
-	struct verdict sequence = version_check_sequence(v->f, &v->fact), verdict = APPLY;
+	struct verdict sequence = version_check_sequence(v->f, &v->fact);
 
 	v->is_latest = sequence.kind == VERDICT_APPLY;
 	v->draft = *order;
 	if (!order->has_created_ms)
-		verdict = creation_check(v->f, event, &v->draft, v->frozen);
+		TRY_VERDICT(creation_check(v->f, event, &v->draft, v->frozen));
 	else if (order->credit_note != event_is_credit_note(event))
-		verdict = REJECT(REASON_ORDER_EXISTS, "/data/order_id");
+		return REJECT(REASON_ORDER_EXISTS, "/data/order_id");
 	else if (!str_eq(order->currency, v->sent->currency))
-		verdict = v->is_latest ? REJECT(REASON_CURRENCY_MISMATCH, "/data/currency")
-		                       : sequence;
+		return v->is_latest ? REJECT(REASON_CURRENCY_MISMATCH, "/data/currency") : sequence;
 	else if (v->is_latest)
-		verdict = draft_replacement(v);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = draft_cash(v);
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = draft_check(&v->draft);
-	return verdict.kind != VERDICT_APPLY || v->changes_cash || !order->has_created_ms
-	               ? verdict
-	               : sequence;
+		TRY_VERDICT(draft_replacement(v));
+	TRY_VERDICT(draft_cash(v));
+	TRY_VERDICT(draft_check(&v->draft));
+	return v->changes_cash || !order->has_created_ms ? APPLY : sequence;
 }
 
 /* ---- storage ----------------------------------------------------------------- */
@@ -241,8 +230,7 @@ static void replace_fields(const struct version *v)
 	bool is_redated = order->created_ms != v->draft.created_ms;
 	bool changes_due_date = changes(v, STR("pay_by"));
 
-	for (const struct text_field *t = order_text_fields; t < order_text_fields + TEXT_FIELDS;
-	     t++) {
+	FOR_EACH_N (const struct text_field, t, order_text_fields, TEXT_FIELDS) {
 		struct str text = record_text_at(v->sent, t->created);
 
 		if (!str_eq(text, record_text_at(order, t->order)) && !is_protected(v, t->name))
@@ -312,13 +300,10 @@ struct verdict on_order_version(const struct folding *f, const struct event *eve
 	struct version v = { .f = f, .sent = event->data, .fact = held_of(event) };
 	const struct order before = *f->order;
 	const struct ledger *ledger;
-	struct verdict verdict;
 
 	v.fact.has_as_of_ms = true;
 	v.fact.as_of_ms = v.sent->as_of_ms;
-	verdict = draft_version(&v, event);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(draft_version(&v, event));
 
 	order_open(f, event);
 	ledger = ledger_open(f, REACH_ALL);
@@ -343,11 +328,9 @@ struct verdict on_order_deleted(const struct folding *f, const struct event *eve
                                 const struct held *fact)
 {
 	static const struct order deleted = { .has_voided_at_ms = true };
-	struct verdict verdict = version_check_sequence(f, fact);
 	const struct ledger *ledger;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(version_check_sequence(f, fact));
 	order_open(f, event);
 	ledger = ledger_open(f, REACH_ALL);
 	keep_version(f, fact);
