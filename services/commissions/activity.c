@@ -10,6 +10,7 @@
 #include "services/commissions/paying.h"
 #include "services/commissions/rules.h"
 #include "services/shared/fold.h"
+#include "services/shared/verdict.h"
 
 #define ACTIVITY 0 /* the activity's index in the view */
 
@@ -17,6 +18,7 @@
 struct recount {
 	struct str activity, activity_id;
 	int64_t quantity; /* the new quantity */
+	int32_t cause_day;
 	struct str causationid, traceparent;
 };
 
@@ -107,6 +109,8 @@ static struct verdict change_quantity(struct paying *p, const struct paid_activi
 	};
 	struct earnings earnings = { 0 };
 
+	p->calendar = calendar_of_activity(p->ref, p->event, p->payee_id, change->activity, terms,
+	                                   change->cause_day);
 	if (!paying_currency(p->ref, terms->time_ms).ptr)
 		return REJECT(REASON_CURRENCY_UNSUPPORTED, "");
 	if (!paying_has_capacity(p))
@@ -177,10 +181,10 @@ void reads_activity(const struct event *event, struct reads *reads)
 	const struct activity *activity = event->data;
 	const struct reference *ref = reads_reference(reads);
 	struct paid_activity terms = terms_of(activity);
-	struct calendar calendar;
+	struct calendar calendar =
+		calendar_of_activity(ref, event, activity->payee_id, activity->activity, &terms,
+	                             cause_day_of(event, ref));
 
-	calendar = calendar_of_activity(ref, event, activity->payee_id, activity->activity, &terms,
-	                                cause_day_of(event, ref));
 	read_activity(reads, activity->payee_id, activity->activity, activity->activity_id);
 	calendar_read(reads, activity->payee_id, &calendar, true);
 }
@@ -191,23 +195,18 @@ struct verdict on_activity(const struct event *event, struct view *view,
 	const struct activity *activity = event->data;
 	struct paying p = { event, view, ref, out, activity->payee_id, .totals = true };
 	struct paid_activity terms = terms_of(activity);
-	const struct paid_activity *kept;
-	struct verdict verdict;
+	const struct paid_activity *kept = view_at(view, ACTIVITY);
 
-	kept = view_at(view, ACTIVITY);
 	if (kept->quantity == activity->quantity)
 		return SKIP("nothing changes");
 	terms.quantity = kept->quantity;
 	terms.changes = kept->changes;
-	p.calendar = calendar_of_activity(ref, event, activity->payee_id, activity->activity,
-	                                  &terms, cause_day_of(event, ref));
-	verdict = change_quantity(&p, &terms,
-	                          &(struct recount){ activity->activity, activity->activity_id,
-	                                             activity->quantity, activity->cause,
-	                                             event->traceparent });
-	if (verdict.kind == VERDICT_APPLY)
-		keep(&p, &terms, activity->quantity);
-	return verdict;
+	TRY_VERDICT(change_quantity(&p, &terms,
+	                            &(struct recount){ activity->activity, activity->activity_id,
+	                                               activity->quantity, cause_day_of(event, ref),
+	                                               activity->cause, event->traceparent }));
+	keep(&p, &terms, activity->quantity);
+	return APPLY;
 }
 
 /* ---- from outside ------------------------------------------------------------ */
@@ -287,30 +286,24 @@ struct verdict on_recorded(const struct event *event, struct view *view,
                            const struct reference *ref, struct effects *out)
 {
 	const struct activity_recorded *recorded = event->data;
-	struct verdict verdict = activity_check(event);
 	struct paying p = { event, view, ref, out, recorded->payee_id, .totals = true };
 	int64_t quantity = recorded->has_quantity ? recorded->quantity : 1;
 	const struct paid_activity *kept;
 	struct paid_activity terms;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(activity_check(event));
 	kept = view_at(view, ACTIVITY);
 	if (kept->has_content && kept->content != (int64_t)event->content)
 		return REJECT(REASON_ALREADY_EXISTS, "/data/activity_id");
 	if (kept->has_content || kept->voided)
 		return SKIP(kept->voided ? "voided" : "recorded before");
-	verdict = find_terms(event, ref, &terms);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
-	p.calendar = calendar_of_activity(ref, event, recorded->payee_id, recorded->activity,
-	                                  &terms, terms.day);
-	verdict = change_quantity(&p, &terms,
-	                          &(struct recount){ recorded->activity, recorded->activity_id,
-	                                             quantity, event->id, event->traceparent });
-	if (verdict.kind == VERDICT_APPLY)
-		keep(&p, &terms, quantity);
-	return verdict;
+	TRY_VERDICT(find_terms(event, ref, &terms));
+	TRY_VERDICT(change_quantity(&p, &terms,
+	                            &(struct recount){ recorded->activity, recorded->activity_id,
+	                                               quantity, terms.day, event->id,
+	                                               event->traceparent }));
+	keep(&p, &terms, quantity);
+	return APPLY;
 }
 
 /* The month is known only after the stored activity has been loaded. */
@@ -342,23 +335,19 @@ struct verdict on_voided(const struct event *event, struct view *view, const str
                          struct effects *out)
 {
 	const struct activity_voided *voided = event->data;
-	struct verdict verdict = activity_check(event);
 	struct paying p = { event, view, ref, out, voided->payee_id, .totals = true };
 	struct paid_activity *kept;
 
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(activity_check(event));
 	kept = view_at(view, ACTIVITY);
 	if (kept->voided)
 		return SKIP("voided before");
 	if (kept->has_day) {
-		p.calendar = calendar_of_activity(ref, event, voided->payee_id, voided->activity,
-		                                  kept, business_day(ref, event->time_ms));
-		verdict = change_quantity(&p, kept,
-		                          &(struct recount){ voided->activity, voided->activity_id,
-		                                             0, event->id, event->traceparent });
-		if (verdict.kind != VERDICT_APPLY)
-			return verdict;
+		TRY_VERDICT(
+			change_quantity(&p, kept,
+		                        &(struct recount){ voided->activity, voided->activity_id, 0,
+		                                           business_day(ref, event->time_ms),
+		                                           event->id, event->traceparent }));
 		kept->quantity = 0;
 		kept->changes++;
 	}

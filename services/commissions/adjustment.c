@@ -5,8 +5,8 @@
  * The rules are in docs/reference/rules/plans.md.
  */
 #include "services/commissions/paying.h"
-#include "services/commissions/rules.h"
 #include "services/shared/fold.h"
+#include "services/shared/verdict.h"
 
 /* "<payee>:<adjustment_id>" */
 static struct str name_adjustment(struct reads *reads, const struct adjustment_made *made)
@@ -81,7 +81,6 @@ struct verdict on_adjustment(const struct event *event, struct view *view,
                              const struct reference *ref, struct effects *out)
 {
 	const struct adjustment_made *made = event->data;
-	struct verdict verdict = adjustment_check(event);
 	struct paying p = { event, view, ref, out, made->payee_id, .totals = true };
 	struct bonus_posted bonus = {
 		.kind = STR("adjustment"),
@@ -94,10 +93,8 @@ struct verdict on_adjustment(const struct event *event, struct view *view,
 	};
 	int32_t day = business_day(ref, event->time_ms);
 
-	if (verdict.kind == VERDICT_APPLY)
-		verdict = check_made(event, view, ref);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(adjustment_check(event));
+	TRY_VERDICT(check_made(event, view, ref));
 	p.calendar = calendar_of(ref, day, day, 0);
 	if (!paying_has_capacity(&p))
 		return REJECT(REASON_MONTH_LIMIT, "");
@@ -106,10 +103,9 @@ struct verdict on_adjustment(const struct event *event, struct view *view,
 	keep_adjustment(&p, made);
 	p.outside_draw = made->outside_draw;
 	bonus.bonus_id = bonus_id(&p, bonus.kind, bonus.component_id, made->adjustment_id, 0);
-	paying_post(&p, &p.calendar.own, bonus.component_id, made->amount_minor);
-	rules_of(ref)->post_bonus(&p, &p.calendar.own, &bonus,
-	                          &(struct bonus_cause){ event->time_ms, made->commission_id,
-	                                                 event->id, event->traceparent });
-	bonus_count(&p, event->time_ms, day, made->amount_minor);
+	bonus_pay(&p, &p.calendar.own, &bonus,
+	          &(struct bonus_cause){ event->time_ms, made->commission_id, event->id,
+	                                 event->traceparent },
+	          day);
 	return APPLY;
 }

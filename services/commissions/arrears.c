@@ -59,9 +59,7 @@ static struct verdict post_award(struct paying *p, const struct arrears *entry)
 	if (!p->prize) /* Contests must no longer add the month's scores to the aggregates. */
 		earned->has_scored = earned->scored = true;
 	bonus.bonus_id = bonus_id(p, bonus.kind, bonus.component_id, entry->posting_id, 0);
-	paying_post(p, months, bonus.component_id, bonus.amount_minor);
-	bonus_post(p, months, &bonus, &(struct bonus_cause){ .time_ms = time_ms });
-	bonus_count(p, time_ms, entry->day, bonus.amount_minor);
+	bonus_pay(p, months, &bonus, &(struct bonus_cause){ .time_ms = time_ms }, entry->day);
 	return APPLY;
 }
 

@@ -4,7 +4,7 @@
  *
  * The rules are in docs/reference/rules/plans.md.
  */
-#include "services/commissions/paying.h"
+#include "services/commissions/rules.h"
 #include "services/shared/fold.h"
 
 struct str bonus_id(const struct paying *p, struct str kind, struct str component_id,
@@ -55,4 +55,12 @@ void bonus_count(const struct paying *p, int64_t time_ms, int32_t day, int64_t a
 	             &(struct payee_scopes){ p->payee_id, units.team_id, units.city_id,
 	                                     units.region_id },
 	             amount_minor);
+}
+
+void bonus_pay(struct paying *p, const struct months *months, struct bonus_posted *bonus,
+               const struct bonus_cause *cause, int32_t day)
+{
+	paying_post(p, months, bonus->component_id, bonus->amount_minor);
+	rules_of(p->ref)->post_bonus(p, months, bonus, cause);
+	bonus_count(p, cause->time_ms, day, bonus->amount_minor);
 }

@@ -303,7 +303,7 @@ static bool add_dependents(const struct paying *p, const struct pending_total *p
                            bool historic, struct earnings *list)
 {
 	int32_t day = p->calendar.earned_day;
-	int32_t end_day = fiscal_period_end(reference_fiscal_year(p->ref), PERIOD_YEAR, day);
+	int32_t end_day = window_end_day(p->ref, WINDOW_YEAR, day);
 
 	for (; day < end_day; day = period_end(PERIOD_MONTH, day)) {
 		struct months *months = arena_alloc(effects_arena(p->out), sizeof(*months));

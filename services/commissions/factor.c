@@ -3,13 +3,6 @@
 
 #include "common/domain/money.h"
 
-static int32_t end_of(const struct paying *p, const struct plan_defined_component *source,
-                      int32_t day)
-{
-	return fiscal_period_end(reference_fiscal_year(p->ref),
-	                         window_period_kind(component_window(source)), day);
-}
-
 /* Publishing ensures that the plan has the source, and that its window contains the paying one. */
 static const struct plan_defined_component *source_of(const struct window_change *change,
                                                       uint32_t index)
@@ -27,7 +20,9 @@ static const struct totals_window *source_window(const struct paying *p,
 
 	if (!source)
 		return &empty;
-	month = period_of(PERIOD_MONTH, end_of(p, source, change->quota.end_day - 1) - 1);
+	month = period_of(
+		PERIOD_MONTH,
+		window_end_day(p->ref, component_window(source), change->quota.end_day - 1) - 1);
 	windows = &paying_totals(p, &month)->windows;
 	for (uint32_t i = 0; i < windows->count; i++)
 		if (str_eq(windows->items[i].component_id, source->component_id))
@@ -41,7 +36,8 @@ static int64_t pending_in(const struct paying *p, const struct pending_total *pe
 {
 	for (; pending; pending = pending->next)
 		if (str_eq(pending->component->component_id, source_id) &&
-		    day < end_of(p, pending->component, p->calendar.earned_day))
+		    day < window_end_day(p->ref, component_window(pending->component),
+		                         p->calendar.earned_day))
 			return pending->amount;
 	return 0;
 }
@@ -128,13 +124,6 @@ void factor_apply(const struct factor *factor, struct window_parts *parts)
 	}
 }
 
-void factor_record(const struct factor *factor, struct commission_calculation *calculation)
-{
-	calculation->factor_by = factor->by;
-	calculation->factor_total = factor->total;
-	calculation->factor_target = factor->target;
-}
-
 bool factor_is_affected(const struct paying *p, const struct plan_defined_component *component,
                         int32_t day, const struct pending_total *pending)
 {
@@ -150,10 +139,8 @@ struct totals_window factor_add_slices(const struct paying *p, const struct wind
 	struct totals_window copy = change->was;
 	struct totals_slice_list slices = { 0 };
 
-	for (uint32_t i = 0; i < copy.slices.count; i++) {
-		ARENA_ROOM(arena, slices.items, slices.count, slices.room);
-		slices.items[slices.count++] = copy.slices.items[i];
-	}
+	for (uint32_t i = 0; i < copy.slices.count; i++)
+		LIST_APPEND(arena, slices, copy.slices.items[i]);
 	for (uint32_t i = 0; i < change->component->factor->by.count; i++) {
 		const struct totals_day_list *days =
 			&source_window(p, change, source_of(change, i))->days;

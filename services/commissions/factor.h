@@ -24,7 +24,6 @@ int64_t factor_of_sum(const struct plan_defined_factor *, const struct quota *pa
                       const struct plan_defined_component *source,
                       const struct totals_window *const windows[2]);
 void factor_apply(const struct factor *, struct window_parts *);
-void factor_record(const struct factor *, struct commission_calculation *);
 /* Returns true if the event changes a total that the component's window around the day reads. */
 bool factor_is_affected(const struct paying *, const struct plan_defined_component *, int32_t day,
                         const struct pending_total *);

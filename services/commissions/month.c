@@ -62,12 +62,16 @@ struct str month_id(struct arena *arena, struct str payee_id, struct str month)
 	return arena_join(arena, (struct str[]){ payee_id, STR(":"), month }, 3);
 }
 
+int32_t window_end_day(const struct reference *ref, enum window window, int32_t day)
+{
+	return fiscal_period_end(reference_fiscal_year(ref), window_period_kind(window), day);
+}
+
 /* A quarter or year is earned in its last month, and is never posted earlier. */
 static struct months months_of_end(const struct reference *ref, enum window window,
                                    int32_t earned_day, int32_t cause_day)
 {
-	enum period_kind kind = window == WINDOW_YEAR ? PERIOD_YEAR : PERIOD_QUARTER;
-	int32_t last_day = fiscal_period_end(reference_fiscal_year(ref), kind, earned_day) - 1;
+	int32_t last_day = window_end_day(ref, window, earned_day) - 1;
 
 	return months_of(ref, last_day, MAX(cause_day, last_day));
 }
@@ -194,9 +198,7 @@ void calendar_read(struct reads *reads, struct str payee_id, const struct calend
 	/* If one of the following months is not open, it is posted in the event's own statement. */
 	if (c->windows & WITH_FACTORS)
 		read_months(reads, payee_id, c->earned_day,
-		            fiscal_period_end(reference_fiscal_year(reads_reference(reads)),
-		                              PERIOD_YEAR, c->earned_day) -
-		                    1);
+		            window_end_day(reads_reference(reads), WINDOW_YEAR, c->earned_day) - 1);
 	for (unsigned months = 1; WAITS(months) <= c->windows; months++)
 		if (c->windows & WAITS(months))
 			read_months(reads, payee_id, calendar_wait_day(c, months),

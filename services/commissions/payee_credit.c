@@ -441,13 +441,12 @@ static void post(struct paying *p, const struct crediting *c)
 	             c->earnings.amount_minor);
 }
 
-static bool find_plan(const struct reference *ref, struct crediting *c)
+static bool find_plan(const struct reference *ref, const struct credit *credit, struct crediting *c)
 {
-	c->base = (struct row_change){ 0 };
-	c->earnings = (struct earnings){ 0 };
-	c->plan = reference_plan(ref, c->credit->plan_id, c->credit->plan_version);
+	*c = (struct crediting){ .credit = credit };
+	c->plan = reference_plan(ref, credit->plan_id, credit->plan_version);
 	return c->plan &&
-	       reference_plan_rate(c->plan, c->credit->level, c->credit->rating, &c->base.rate);
+	       reference_plan_rate(c->plan, credit->level, credit->rating, &c->base.rate);
 }
 
 /* Reverses the old credit before applying the new one. */
@@ -457,8 +456,7 @@ static struct verdict correct(struct paying *p, struct crediting *new)
 	struct crediting old;
 
 	credit.parts = credit_parts_reversed(credit.was->parts, effects_arena(p->out));
-	old.credit = &credit;
-	if (!find_plan(p->ref, &old))
+	if (!find_plan(p->ref, &credit, &old))
 		return REJECT(REASON_PLAN_UNKNOWN, "/was/plan_version");
 	if (!earn(p, &old))
 		return REJECT(REASON_BAD_MONEY, "/was/net_after");
@@ -487,8 +485,7 @@ struct verdict on_credit(const struct event *event, struct view *view, const str
 	};
 	struct crediting own;
 
-	own.credit = credit;
-	if (!find_plan(ref, &own))
+	if (!find_plan(ref, credit, &own))
 		return REJECT(REASON_PLAN_UNKNOWN, "/plan_version");
 	p.totals = needs.totals || p.calendar.own.apart;
 	if (!paying_has_capacity(&p))

@@ -67,6 +67,8 @@ struct calendar calendar_with_slices(const struct reference *, const struct even
 /* A close posts in its own month, and in the later months in which its windows have slices. */
 struct calendar calendar_of_close(const struct reference *, const struct event *,
                                   int32_t first_day);
+/* Returns the first day after the window that contains the day. */
+int32_t window_end_day(const struct reference *, enum window, int32_t day);
 /* Returns the last day of the longest of the windows around the day. */
 int32_t windows_last_day(const struct reference *, int32_t day, unsigned windows);
 void calendar_read(struct reads *, struct str payee_id, const struct calendar *, bool totals);
@@ -254,6 +256,10 @@ struct str bonus_id(const struct paying *, struct str kind, struct str component
 /* Fills in the payee and the months, emits the bonus and stores it in its month. */
 void bonus_post(struct paying *, const struct months *, struct bonus_posted *,
                 const struct bonus_cause *);
+/* Posts a bonus that belongs to no order or activity, adds its statement line, and counts it on the
+ * day. The caller has added the amount to the month's pay. */
+void bonus_pay(struct paying *, const struct months *, struct bonus_posted *,
+               const struct bonus_cause *, int32_t day);
 /* Adds a bonus that belongs to no order or activity to the `commission` aggregate. */
 void bonus_count(const struct paying *, int64_t time_ms, int32_t day, int64_t amount_minor);
 

@@ -5,7 +5,6 @@
  * Source of the rules: docs/reference/rules/plans.md, "Contests and pools".
  */
 #include "services/commissions/paying.h"
-#include "services/commissions/rules.h"
 
 /* A prize is earned on the last day of its period. */
 static bool calendar_of_prize(const struct bonus *bonus, const struct reference *ref, int32_t *day,
@@ -67,9 +66,6 @@ struct verdict on_prize(const struct event *event, struct view *view, const stru
 	posted.bonus_id =
 		bonus_id(&p, bonus->kind, posted.component_id,
 	                 arena_join(effects_arena(out), subject, bonus->team_id.ptr ? 3 : 1), 0);
-	paying_post(&p, &p.calendar.own, posted.component_id, bonus->amount_minor);
-	rules_of(ref)->post_bonus(&p, &p.calendar.own, &posted,
-	                          &(struct bonus_cause){ .time_ms = time_ms });
-	bonus_count(&p, time_ms, day, bonus->amount_minor);
+	bonus_pay(&p, &p.calendar.own, &posted, &(struct bonus_cause){ .time_ms = time_ms }, day);
 	return APPLY;
 }

@@ -86,9 +86,8 @@ static void post_difference(struct paying *p, const struct reprice *reprice,
 	time_ms = MIN(time_ms, p->event->broker_ms);
 	bonus.bonus_id = bonus_id(p, bonus.kind, bonus.component_id,
 	                          arena_join(effects_arena(p->out), subject, 2), reprice->pin);
-	paying_post(p, earning->months, bonus.component_id, bonus.amount_minor);
-	bonus_post(p, earning->months, &bonus, &(struct bonus_cause){ .time_ms = time_ms });
-	bonus_count(p, time_ms, business_day(p->ref, time_ms), bonus.amount_minor);
+	bonus_pay(p, earning->months, &bonus, &(struct bonus_cause){ .time_ms = time_ms },
+	          business_day(p->ref, time_ms));
 }
 
 struct verdict on_reprice(const struct event *event, struct view *view, const struct reference *ref,

@@ -6,13 +6,6 @@
  */
 #include "common/domain/money.h"
 #include "services/commissions/paying.h"
-#include "services/commissions/rules.h"
-
-static int64_t month_last_ms(const struct reference *ref, int32_t first_day)
-{
-	return zone_day_start(reference_zone(ref, INT64_MAX), period_end(PERIOD_MONTH, first_day)) -
-	       1;
-}
 
 struct score_components scores_due(const struct reference *now, struct str payee_id,
                                    int32_t first_day)
@@ -25,7 +18,7 @@ struct score_components scores_due(const struct reference *now, struct str payee
 		return due;
 	ref = reference_at_close(now, first_day);
 	if (first_day < reference_payable_day(&ref) ||
-	    reference_terms(&ref, payee_id, month_last_ms(&ref, first_day), &due.terms) !=
+	    reference_terms(&ref, payee_id, statement_last_ms(&ref, first_day), &due.terms) !=
 	            REASON_NONE)
 		return due;
 	what = (struct counted){ .on = STR("score"),
@@ -33,11 +26,10 @@ struct score_components scores_due(const struct reference *now, struct str payee
 		                 .level = due.terms.level,
 		                 .rating = due.terms.rating };
 	FOR_EACH (const struct plan_defined_component, component, due.terms.plan->components) {
-		enum period_kind kind = window_period_kind(component_window(component));
 		unsigned row;
 
 		if (component_counts(component, &what, &row) &&
-		    fiscal_period_end(reference_fiscal_year(&ref), kind, first_day) ==
+		    window_end_day(&ref, component_window(component), first_day) ==
 		            period_end(PERIOD_MONTH, first_day))
 			due.items[due.count++] = (struct score_component){ component, row };
 	}
@@ -48,7 +40,7 @@ static void pay_score(struct paying *p, const struct plan_defined *plan,
                       const struct score_component *score, int64_t value, int32_t first_day)
 {
 	const struct months *months = &p->calendar.own;
-	int64_t time_ms = month_last_ms(p->ref, first_day);
+	int64_t time_ms = statement_last_ms(p->ref, first_day);
 	struct part part = { .component = score->component,
 		             .row = &score->component->rows.items[score->row],
 		             .total = money_min(money_max(value, 0), LIMIT_AMOUNT) };
@@ -77,10 +69,8 @@ static void pay_score(struct paying *p, const struct plan_defined *plan,
 	}
 	bonus.bonus_id =
 		bonus_id(p, bonus.kind, bonus.component_id, period_str(&months->earned), 0);
-	paying_post(p, months, bonus.component_id, due.amount_minor);
-	rules_of(p->ref)->post_bonus(p, months, &bonus,
-	                             &(struct bonus_cause){ .time_ms = time_ms });
-	bonus_count(p, time_ms, period_end(PERIOD_MONTH, first_day) - 1, due.amount_minor);
+	bonus_pay(p, months, &bonus, &(struct bonus_cause){ .time_ms = time_ms },
+	          period_end(PERIOD_MONTH, first_day) - 1);
 }
 
 bool scores_close(struct paying *p, const struct close *close, int32_t first_day)
@@ -91,12 +81,12 @@ bool scores_close(struct paying *p, const struct close *close, int32_t first_day
 	if (due.count == 0 || totals->scored)
 		return false;
 	totals->has_scored = totals->scored = true;
-	for (unsigned i = 0; i < due.count; i++)
-		FOR_EACH (const struct close_score, score, close->scores) {
-			if (!str_eq(score->component_id, due.items[i].component->component_id))
-				continue;
+	for (unsigned i = 0; i < due.count; i++) {
+		const struct close_score *score =
+			FIND_BY(close->scores, component_id, due.items[i].component->component_id);
+
+		if (score)
 			pay_score(p, due.terms.plan, &due.items[i], score->value, first_day);
-			break;
-		}
+	}
 	return true;
 }

@@ -12,6 +12,7 @@
 #include "services/commissions/advance.h"
 #include "services/commissions/rules.h"
 #include "services/shared/fold.h"
+#include "services/shared/verdict.h"
 
 static void read_month(struct reads *reads, const struct entity *entity, struct str payee_id,
                        int32_t day)
@@ -25,7 +26,6 @@ static void read_month(struct reads *reads, const struct entity *entity, struct 
 void reads_close(const struct event *event, struct reads *reads)
 {
 	const struct reference *ref = reads_reference(reads);
-	struct fiscal_year fiscal = reference_fiscal_year(ref);
 	const struct close *close = event->data;
 	struct calendar calendar;
 	int32_t day;
@@ -42,9 +42,9 @@ void reads_close(const struct event *event, struct reads *reads)
 		return;
 	/* Windows that are paid monthly are kept in their last months. */
 	read_month(reads, &totals_entity, close->payee_id,
-	           fiscal_period_end(fiscal, PERIOD_QUARTER, day) - 1);
+	           window_end_day(ref, WINDOW_QUARTER, day) - 1);
 	read_month(reads, &totals_entity, close->payee_id,
-	           fiscal_period_end(fiscal, PERIOD_YEAR, day) - 1);
+	           window_end_day(ref, WINDOW_YEAR, day) - 1);
 }
 
 /* ---- lines ------------------------------------------------------------------- */
@@ -106,15 +106,6 @@ static void issue(const struct event *event, const struct statement_issued *stat
 		     });
 	record_encode(&statement_issued_type, statement, &text);
 	effects_set(out, arena_join(arena, key, 4), buf_str(&text));
-}
-
-/* tallyctl requests statements only for the latest closed month. */
-static bool is_closed_now(struct str period, const struct reference *ref)
-{
-	int32_t first_day;
-
-	return month_parse(period, &first_day) &&
-	       period_first_day(PERIOD_MONTH, first_day + 31) == reference_open_day(ref);
 }
 
 int64_t statement_last_ms(const struct reference *ref, int32_t first_day)
@@ -215,10 +206,11 @@ struct verdict on_close(const struct event *event, struct view *view, const stru
 	struct paying p = { event, view, ref, out, close->payee_id, .totals = true };
 	struct statement_issued statement = { .payee_id = close->payee_id,
 		                              .period = close->period };
-	struct verdict verdict;
 	int32_t first_day;
 
-	if (!is_closed_now(close->period, ref) || !month_parse(close->period, &first_day))
+	/* tallyctl requests statements only for the latest closed month. */
+	if (!month_parse(close->period, &first_day) ||
+	    period_end(PERIOD_MONTH, first_day) != reference_open_day(ref))
 		return REJECT(REASON_BAD_FIELD, "/period");
 	p.calendar = rules_of(ref)->close_calendar(ref, event, first_day);
 	statement.brought_minor = pay_before(&p, first_day)->carried_minor;
@@ -235,9 +227,7 @@ struct verdict on_close(const struct event *event, struct view *view, const stru
 		effects_keep_changes(out);
 	if (p.overflow)
 		return REJECT(REASON_BAD_MONEY, "");
-	verdict = make_statement(&p, first_day, &statement);
-	if (verdict.kind != VERDICT_APPLY)
-		return verdict;
+	TRY_VERDICT(make_statement(&p, first_day, &statement));
 	statement.statement_id = event_id(out, arena_join(effects_arena(out), name, 3));
 	paying_pay(&p, &p.calendar.own)->settled_minor = statement.settled_minor;
 	paying_pay(&p, &p.calendar.own)->carried_minor = statement.carried_minor;

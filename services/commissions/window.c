@@ -13,11 +13,6 @@
 
 #define MAX_DAYS 65536 /* [logic] This is the limit in totals.schema.json. */
 
-static struct totals *totals_of(const struct paying *p, const struct months *months)
-{
-	return paying_totals(p, &months->earned);
-}
-
 /* Windows are sorted by component, then period. */
 static int compare_window(const struct totals_window *a, const struct totals_window *b)
 {
@@ -70,7 +65,7 @@ static void apply_quota(const struct paying *p, struct window_change *change)
 	closed = closed_month(p->ref, change->quota.first_day);
 	if (open_day > day) {
 		change->defers_target = !change->reprices;
-		quota_follow_repricing(&change->quota, totals_of(p, change->months));
+		quota_follow_repricing(&change->quota, paying_totals(p, &change->months->earned));
 	} else if (change->was.closed.ptr && !str_eq(change->was.closed, period_str(&closed))) {
 		change->defers_target = true;
 		change->quota.ref = reference_at_close(p->ref, open_day - 1);
@@ -170,7 +165,7 @@ static unsigned part_index(const struct paying *p, struct window_parts *parts,
 /* Returns the stored window, or an empty one with its component and period set. */
 static struct totals_window window_now(const struct paying *p, const struct window_change *change)
 {
-	const struct totals *totals = totals_of(p, change->months);
+	const struct totals *totals = paying_totals(p, &change->months->earned);
 	enum period_kind kind = window_period_kind(component_window(change->component));
 	struct totals_window window = { .component_id = change->component->component_id };
 	struct period_name period;
@@ -294,7 +289,9 @@ static bool find_forfeited(const struct paying *p, const struct window_change *c
 static void record_pricing(const struct window_change *change, const struct pricing *pricing,
                            struct commission_calculation *calculation)
 {
-	factor_record(&pricing->factor, calculation);
+	calculation->factor_by = pricing->factor.by;
+	calculation->factor_total = pricing->factor.total;
+	calculation->factor_target = pricing->factor.target;
 	calculation->employment_minor = -pricing->forfeited_minor;
 	if (change->to.has_full_months)
 		calculation->omitted_months =
@@ -427,7 +424,7 @@ static struct totals_window *window_get(struct paying *p, const struct months *m
                                         const struct totals_window *like)
 {
 	unsigned n = paying_find(p, &totals_entity, &months->earned);
-	struct totals_window_list *windows = &totals_of(p, months)->windows;
+	struct totals_window_list *windows = &paying_totals(p, &months->earned)->windows;
 	uint32_t at = windows->count;
 
 	while (at > 0 && compare_window(&windows->items[at - 1], like) >= 0)
@@ -515,7 +512,7 @@ static void change_window(struct paying *p, const struct window_change *change,
 	if (p->calendar.sliced)
 		change_slices(p, n, window, change, sign);
 	set_window(p, n, window, to);
-	window_prune(&totals_of(p, change->months)->windows, window);
+	window_prune(&paying_totals(p, &change->months->earned)->windows, window);
 }
 
 void window_apply(struct paying *p, const struct window_change *change)
@@ -589,10 +586,7 @@ static void post_change(struct paying *p, const struct window_change *change, st
 	}
 	bonus.bonus_id = bonus_id(p, bonus.kind, bonus.component_id,
 	                          arena_join(arena, subject, subject_parts), 0);
-	paying_post(p, &months, bonus.component_id, more_minor);
-	rules_of(p->ref)->post_bonus(p, &months, &bonus,
-	                             &(struct bonus_cause){ .time_ms = time_ms });
-	bonus_count(p, time_ms, end_day - 1, more_minor);
+	bonus_pay(p, &months, &bonus, &(struct bonus_cause){ .time_ms = time_ms }, end_day - 1);
 }
 
 /* Describes a recalculation in terms of a row of the change's plan, if there is one. */
@@ -749,8 +743,7 @@ bool windows_close(struct paying *p, int32_t first_day)
 	bool changed = close_windows(p, &p->calendar.own.earned, first_day, str_of(NULL, 0));
 
 	for (unsigned w = WINDOW_QUARTER; w < WINDOWS; w++) {
-		int32_t end = fiscal_period_end(reference_fiscal_year(p->ref),
-		                                window_period_kind(w), first_day);
+		int32_t end = window_end_day(p->ref, w, first_day);
 		struct period_name last_month = period_of(PERIOD_MONTH, end - 1);
 		struct period_name period = fiscal_period_of(reference_fiscal_year(p->ref),
 		                                             window_period_kind(w), first_day);
