@@ -7,6 +7,8 @@
 #ifndef TALLY_BASE_ARRAY_H
 #define TALLY_BASE_ARRAY_H
 
+#include <stdlib.h>
+
 #include "common/base/compare.h"
 
 /* The number of elements of an array. The compiler warns if the argument is a pointer. */

@@ -101,12 +101,11 @@ void message_journal_add(struct str text, enum message_form form, const char *fo
 	struct message_entry entry = { .text = without_newline(text),
 		                       .parameters = parameters,
 		                       .form = form };
-	struct buf template;
+	SCOPED_BUF(template);
 	size_t offset = 0, end = 0;
 
 	if (!current || !should_record(entry.text, str_from_c(format)))
 		return;
-	buf_init(&template, NULL);
 	for (size_t i = 0; format[i]; i++) {
 		if (format[i] != '%' || format[++i] == '%') {
 			buf_put_char(&template, format[i]);
@@ -123,7 +122,6 @@ void message_journal_add(struct str text, enum message_form form, const char *fo
 	entry.template = without_newline(buf_str(&template));
 	if (end <= entry.text.len)
 		store(&entry);
-	buf_release(&template);
 }
 
 void message_journal_join(struct str text, size_t offset)
@@ -131,7 +129,7 @@ void message_journal_join(struct str text, size_t offset)
 	struct str parts[MAX_PARAMETERS];
 	struct message_entry entry = { .parameters = parts, .form = MESSAGE_JOINED };
 	const struct message_entry *head;
-	struct buf template;
+	SCOPED_BUF(template);
 	size_t start = offset;
 
 	if (!current)
@@ -151,10 +149,8 @@ void message_journal_join(struct str text, size_t offset)
 		parts[entry.parameter_count++] = str_of(text.ptr + start, offset - start);
 	}
 	parts[entry.parameter_count++] = without_newline(str_from(text, offset));
-	buf_init(&template, NULL);
 	for (unsigned i = 0; i < entry.parameter_count; i++)
 		buf_printf(&template, "{%u}", i);
 	entry.template = buf_str(&template);
 	store(&entry);
-	buf_release(&template);
 }

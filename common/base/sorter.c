@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "common/base/buf.h"
+#include "common/base/compare.h"
 #include "common/base/spool.h"
 
 #define MERGE_WIDTH 32 /* This many runs of one level are merged, to keep few files open. */
@@ -41,13 +42,10 @@ struct sorter {
 static int ascending(const void *left, const void *right)
 {
 	const struct sort_record *a = left, *b = right;
-	int by_group = str_cmp(a->group, b->group);
 
-	if (by_group)
-		return by_group;
-	for (unsigned i = 0; i < 2; i++)
-		if (a->numbers[i] != b->numbers[i])
-			return a->numbers[i] < b->numbers[i] ? -1 : 1;
+	ORDER_BY(str_cmp(a->group, b->group));
+	ORDER_ASCENDING(a->numbers[0], b->numbers[0]);
+	ORDER_ASCENDING(a->numbers[1], b->numbers[1]);
 	return str_cmp(a->id, b->id);
 }
 

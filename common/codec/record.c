@@ -17,14 +17,15 @@
 
 #include "common/base/decimal.h"
 #include "common/base/hash.h"
+#include "common/base/id_map.h"
 #include "common/base/limits.h"
 #include "common/base/must.h"
+#include "common/base/sort.h"
+#include "common/base/text_scan.h"
 #include "common/base/timestamp.h"
 #include "common/codec/member_reader.h"
 #include "common/codec/record_codec.h"
 
-#define EACH_BYTE UINT64_C(0x0101010101010101)
-#define TOP_BITS UINT64_C(0x8080808080808080)
 #define FEW_KEYS 16
 #define FIRST_RECORD_BYTES 512 /* This saves an empty buffer from growing in small steps. */
 
@@ -128,39 +129,6 @@ static inline struct str text_of(yyjson_val *value)
 	return str_of(value->uni.str, unsafe_yyjson_get_len(value));
 }
 
-static void sift_down(struct str *keys, size_t at, size_t count)
-{
-	struct str moving = keys[at];
-
-	for (;;) {
-		size_t child = 2 * at + 1;
-
-		if (child >= count)
-			break;
-		if (child + 1 < count && str_cmp(keys[child], keys[child + 1]) < 0)
-			child++;
-		if (str_cmp(moving, keys[child]) >= 0)
-			break;
-		keys[at] = keys[child];
-		at = child;
-	}
-	keys[at] = moving;
-}
-
-/* Heap sort: no input makes it slow, and it needs no memory. */
-static void sort_keys(struct str *keys, size_t count)
-{
-	for (size_t i = count / 2; i > 0; i--)
-		sift_down(keys, i - 1, count);
-	for (size_t left = count; left > 1; left--) {
-		struct str last = keys[left - 1];
-
-		keys[left - 1] = keys[0];
-		keys[0] = last;
-		sift_down(keys, 0, left - 1);
-	}
-}
-
 /* A key that the object has twice, or an absent string. */
 static struct str repeated_key(yyjson_val *object, struct arena *arena)
 {
@@ -172,7 +140,7 @@ static struct str repeated_key(yyjson_val *object, struct arena *arena)
 	for (size_t i = 0; i < count; i++, key = unsafe_yyjson_get_next(key + 1))
 		keys[i] = text_of(key);
 	if (count > FEW_KEYS) {
-		sort_keys(keys, count);
+		sort_stable(keys, count, sizeof(*keys), id_map_by_id, arena);
 		for (size_t i = 1; i < count; i++)
 			if (str_eq(keys[i - 1], keys[i]))
 				return keys[i];
@@ -227,25 +195,6 @@ static bool to_int(yyjson_val *value, int64_t *out)
 	return tag == (YYJSON_TYPE_NUM | YYJSON_SUBTYPE_SINT);
 }
 
-/* Any byte below 0x20, or 0x7f? A word's hits are exact as to whether there is one. */
-static bool has_control(struct str s)
-{
-	size_t i = 0;
-
-	for (; i + 8 <= s.len; i += 8) {
-		uint64_t word, del;
-
-		memcpy(&word, s.ptr + i, sizeof(word));
-		del = word ^ EACH_BYTE * 0x7f;
-		if ((((word - EACH_BYTE * 0x20) & ~word) | ((del - EACH_BYTE) & ~del)) & TOP_BITS)
-			return true;
-	}
-	for (; i < s.len; i++)
-		if ((unsigned char)s.ptr[i] < 0x20 || s.ptr[i] == 0x7f)
-			return true;
-	return false;
-}
-
 static bool is_code(struct str s)
 {
 	for (size_t i = 0; i < s.len; i++) {
@@ -263,7 +212,8 @@ static bool has_form(enum field_form form, struct str s)
 	switch (form) {
 	case FORM_ANY: return true;
 	case FORM_ID:
-		return s.len > 0 && s.ptr[0] != ' ' && s.ptr[s.len - 1] != ' ' && !has_control(s);
+		return s.len > 0 && s.ptr[0] != ' ' && s.ptr[s.len - 1] != ' ' &&
+		       !text_scan(s, 0x7f, 0x7f, NULL);
 	case FORM_CURRENCY:
 		return s.len == 3 && s.ptr[0] >= 'A' && s.ptr[0] <= 'Z' && s.ptr[1] >= 'A' &&
 		       s.ptr[1] <= 'Z' && s.ptr[2] >= 'A' && s.ptr[2] <= 'Z';
@@ -336,11 +286,8 @@ static bool decode_ints(struct decoder *d, const struct field *field, yyjson_val
 	int64_t *out = list->items;
 
 	for (; here.index < list->count; here.index++) {
-		int64_t number;
-
-		if (!to_int(item, &number) || number < field->item_min || number > field->item_max)
+		if (!member_read_int(item, field->item_min, field->item_max, &out[here.index]))
 			return fail_field(d, &here, field);
-		out[here.index] = number;
 		item = unsafe_yyjson_get_next(item);
 	}
 	return true;

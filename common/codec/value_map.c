@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <yyjson.h>
 
+#include "common/base/array.h"
 #include "common/base/sort.h"
 
 static bool decode_integer(yyjson_val *value, int64_t *out)
@@ -69,10 +70,7 @@ void value_map_sort(struct value_map *map, struct arena *arena)
 
 const struct map_entry *value_map_find(const struct value_map *map, struct str name)
 {
-	for (uint32_t i = 0; i < map->count; i++)
-		if (str_eq(map->items[i].name, name))
-			return &map->items[i];
-	return NULL;
+	return FIND_BY(*map, name, name);
 }
 
 static void encode_range(const struct map_entry *entry, struct buf *out)

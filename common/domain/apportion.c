@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/domain/apportion.h"
 
+#include "common/base/array.h"
 #include "common/domain/money.h"
 
 int64_t portions_weight(const struct portion *portions, uint32_t count)
@@ -24,17 +25,10 @@ static int64_t count_above(const struct portion *portions, uint32_t count, int64
 /* A binary search finds the lowest remainder that is rounded up. Sorting would need memory. */
 static void round_up(struct portion *portions, uint32_t count, int64_t units, int64_t total_weight)
 {
-	int64_t low = 0, high = total_weight, ties;
+	int64_t low = PARTITION_POINT(remainder, total_weight,
+	                              count_above(portions, count, remainder) > units);
+	int64_t ties = units - count_above(portions, count, low);
 
-	while (low < high) {
-		int64_t middle = low + (high - low) / 2;
-
-		if (count_above(portions, count, middle) > units)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	ties = units - count_above(portions, count, low);
 	for (uint32_t i = 0; i < count; i++) {
 		bool wins_tie = portions[i].remainder == low && ties > 0;
 

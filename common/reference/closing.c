@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/reference/closing.h"
 
-#include <stdlib.h>
-
+#include "common/base/id_map.h"
 #include "common/reference/store.h"
 
 static bool takes_part(enum kind kind, const void *record)
@@ -29,11 +28,6 @@ static int64_t last_offset(const struct timeline *timeline, int64_t pin)
 	return last;
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-	return str_cmp(*(const struct str *)a, *(const struct str *)b);
-}
-
 /* Adds the IDs of one kind to the list, and returns the offset of their latest change. */
 static int64_t add_ids(const struct reference *ref, enum kind kind, struct arena *arena,
                        struct str_list *ids)
@@ -51,7 +45,7 @@ static int64_t add_ids(const struct reference *ref, enum kind kind, struct arena
 		LIST_APPEND(arena, *ids, arena_join(arena, parts, 2));
 		latest = MAX(offset, latest);
 	}
-	SORT(*ids, compare_ids);
+	SORT(*ids, id_map_by_id);
 	return latest;
 }
 

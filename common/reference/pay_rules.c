@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/reference/pay_rules.h"
 
-#include <stdlib.h>
-
 #include "common/base/array.h"
 #include "common/base/id_map.h"
 #include "common/reference/store.h"

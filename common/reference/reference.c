@@ -3,6 +3,7 @@
 
 #include "common/base/array.h"
 #include "common/domain/payee.h"
+#include "common/domain/target.h"
 #include "common/reference/store.h"
 
 #define UNITS_DEEP 3 /* team, city, region */
@@ -91,18 +92,11 @@ struct target_key {
 	int64_t year;
 };
 
-static const struct target_defined_row *row_for(const struct target_defined *target,
-                                                const struct target_key *target_key)
-{
-	FOR_EACH (const struct target_defined_row, row, target->rows)
-		if (row->year == target_key->year && str_eq(row->measure, target_key->measure))
-			return row;
-	return NULL;
-}
-
 static bool has_target_row(const void *target, const void *target_key)
 {
-	return row_for(target, target_key) != NULL;
+	const struct target_key *key = target_key;
+
+	return target_find_row(target, key->measure, key->year) != NULL;
 }
 
 const struct target_defined_row *reference_target_row(const struct reference *ref, struct str scope,
@@ -114,7 +108,7 @@ const struct target_defined_row *reference_target_row(const struct reference *re
 		timeline_fitting(store_find(ref->store, KIND_TARGET, scope), ref->pin, at_ms,
 	                         has_target_row, &target_key);
 
-	return target ? row_for(target, &target_key) : NULL;
+	return target_find_row(target, measure, year);
 }
 
 const struct contest_defined *reference_contest(const struct reference *ref, struct str contest_id,
