@@ -75,22 +75,15 @@ static void add_aggregates(struct table_export *e, bool with_leads)
 
 static void add_points(struct table_export *e)
 {
-	yyjson_arr_iter rows = yyjson_arr_iter_with(e->rows);
-
-	for (yyjson_val *row; (row = yyjson_arr_iter_next(&rows)) != NULL;) {
-		yyjson_obj_iter members = yyjson_obj_iter_with(row);
-
-		for (yyjson_val *key; (key = yyjson_obj_iter_next(&members)) != NULL;)
+	FOR_EACH_ELEMENT (row, e->rows)
+		FOR_EACH_MEMBER (key, value, row)
 			if (str_starts(json_text_of(key), STR("points_")))
 				add_column(e, (struct column){ .name = json_text_of(key) });
-	}
 }
 
 static void add_advanced(struct table_export *e)
 {
-	yyjson_arr_iter rows = yyjson_arr_iter_with(e->rows);
-
-	for (yyjson_val *row; (row = yyjson_arr_iter_next(&rows)) != NULL;)
+	FOR_EACH_ELEMENT (row, e->rows)
 		if (yyjson_obj_get(row, "advanced"))
 			add_column(e, parse_column(STR("advanced:money"), e->arena));
 }
@@ -158,11 +151,9 @@ static enum workbook_kind number_kind(const struct table_export *e, yyjson_val *
 
 static yyjson_val *first_object_with(yyjson_val *row, struct str name)
 {
-	yyjson_obj_iter members = yyjson_obj_iter_with(row);
-
-	for (yyjson_val *key; (key = yyjson_obj_iter_next(&members)) != NULL;)
-		if (yyjson_obj_getn(yyjson_obj_iter_get_val(key), name.ptr, name.len))
-			return yyjson_obj_iter_get_val(key);
+	FOR_EACH_MEMBER (key, value, row)
+		if (yyjson_obj_getn(value, name.ptr, name.len))
+			return value;
 	return NULL;
 }
 
@@ -234,8 +225,6 @@ static struct rc write_file(const struct table_export *e, struct buf *out)
 		.out = out, .arena = e->arena, .columns = columns, .column_count = e->count
 	};
 	unsigned decimals = currency_decimals(json_text_at(e->response, "currency"));
-	yyjson_val *row;
-	size_t i, count;
 
 	for (unsigned c = 0; c < e->count; c++)
 		columns[c] = (struct workbook_column){ e->columns[c].title,
@@ -243,11 +232,9 @@ static struct rc write_file(const struct table_export *e, struct buf *out)
 	if (!e->progress->has_header)
 		table_writer_begin(&w, e->xlsx);
 	e->progress->has_header = true;
-	yyjson_arr_foreach(e->rows, i, count, row)
-	{
+	FOR_EACH_ELEMENT (row, e->rows)
 		for (unsigned c = 0; c < e->count; c++)
 			write_cell(&w, read_cell(e, row, &e->columns[c]), columns[c].kind);
-	}
 	return table_writer_end(&w);
 }
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/dashboard/cache/firing_alerts.h"
 
-#include <stdlib.h>
-
 #include "common/adapters/system_clock.h"
 #include "common/base/array.h"
 #include "common/host/web_metrics.h"

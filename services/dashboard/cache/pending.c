@@ -5,8 +5,6 @@
  */
 #include "services/dashboard/cache/pending.h"
 
-#include <stdlib.h>
-
 #include "common/adapters/system_clock.h"
 #include "common/base/array.h"
 #include "common/base/id_map.h"

@@ -5,7 +5,6 @@
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/progress.h"
 #include "services/lib/table/currency.h"
-#include "services/workers.h"
 
 static struct rc send_count(struct session *session, const struct balance_counted *count,
                             struct str amount)

@@ -34,13 +34,10 @@ static struct rc read_value(const struct body_member *member, yyjson_val *value)
 struct rc body_read(yyjson_val *object, const struct body_member *members)
 {
 	const struct body_member *member;
-	yyjson_val *key, *value;
-	size_t i, count;
 
 	if (!yyjson_is_obj(object))
 		return rc_fail(RC_USAGE, "expected a JSON object");
-	yyjson_obj_foreach(object, i, count, key, value)
-	{
+	FOR_EACH_MEMBER (key, value, object) {
 		for (member = members; member->name && !yyjson_equals_str(key, member->name);)
 			member++;
 		if (!member->name || yyjson_obj_get(object, member->name) != value)

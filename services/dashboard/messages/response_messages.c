@@ -73,8 +73,6 @@ static void put_message(struct collector *c, struct str text)
 static void collect(struct collector *c, yyjson_val *value)
 {
 	struct str text = json_text_of(value), field = json_text_at(value, "field");
-	yyjson_val *key, *item;
-	size_t i, count;
 
 	if (text.len && message_is_known(c->journal, text) && !id_map_find(&c->seen, text)) {
 		id_map_get(&c->seen, text);
@@ -82,8 +80,10 @@ static void collect(struct collector *c, yyjson_val *value)
 	}
 	if (field.len)
 		id_map_get(&c->fields, field);
-	yyjson_arr_foreach(value, i, count, item) collect(c, item);
-	yyjson_obj_foreach(value, i, count, key, item) collect(c, item);
+	FOR_EACH_ELEMENT (item, value)
+		collect(c, item);
+	FOR_EACH_MEMBER (key, item, value)
+		collect(c, item);
 }
 
 static void put_field_labels(struct json *j, const struct id_map *fields)

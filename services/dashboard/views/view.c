@@ -189,11 +189,7 @@ void view_put_records(struct view *v, const char *name, const struct record_type
 
 void view_put_members_except(struct view *v, yyjson_val *object, const char *hidden)
 {
-	yyjson_val *name, *value;
-	size_t i, count;
-
-	yyjson_obj_foreach(object, i, count, name, value)
-	{
+	FOR_EACH_MEMBER (name, value, object) {
 		if (yyjson_equals_str(name, "_") || word_list_has(hidden, json_text_of(name)))
 			continue;
 		view_name(v, json_text_of(name));

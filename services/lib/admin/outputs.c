@@ -212,6 +212,18 @@ struct controls {
 	int64_t newest_end_of_all;
 };
 
+const void *event_data(const struct message *m, const struct record_type *type, struct arena *arena)
+{
+	struct envelope envelope;
+	struct fault fault;
+
+	if (!envelope_decode(m, STR(""), 0, arena, &envelope, &fault) ||
+	    !str_eq_c(envelope.event.type, type->name) ||
+	    !envelope_data(&envelope, type, arena, &fault))
+		return NULL;
+	return envelope.event.data;
+}
+
 const void *control_data(const struct message *m, const struct record_type *type,
                          struct arena *arena)
 {

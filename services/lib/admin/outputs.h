@@ -38,7 +38,8 @@ const struct output *output_of_message(const struct worker *, struct str topic,
 /* The worker whose input topic it is (without prefix), or NULL. */
 const struct worker *topic_reader(struct str topic);
 
-/* Returns the data of a control record, or NULL if the message is not one of this type. */
+/* Both return the data of a message, or NULL if it is invalid or has another type. */
+const void *event_data(const struct message *, const struct record_type *, struct arena *);
 const void *control_data(const struct message *, const struct record_type *, struct arena *);
 
 /* Declares an empty store that is freed when it goes out of scope. */

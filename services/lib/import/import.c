@@ -102,8 +102,7 @@ static struct rc read_files(struct import_input *input)
 
 static void use_latest_reference(struct import_context *context)
 {
-	context->reference =
-		(struct reference){ context->store, reference_store_newest_end(context->store), 1 };
+	context->reference = newest_reference(context->store, 1);
 	context->zone = reference_zone(&context->reference, context->now_ms);
 }
 

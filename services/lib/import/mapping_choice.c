@@ -31,15 +31,14 @@ static unsigned stored_kinds(const struct draft *d)
 
 static struct rc find_needed_fields(struct import_context *context, struct id_map *out)
 {
-	struct reference_store *store = reference_store_new();
+	SCOPED_STORE(store);
 	struct rc rc = reference_read(context->session, store);
-	struct reference reference = { store, reference_store_newest_end(store), 1 };
+	struct reference reference = newest_reference(store, 1);
 
 	*out = used_fields_of(&reference, INT64_MIN, INT64_MAX, context->memory);
 	FOR_EACH_IN_MAP (struct used_field, used, *out)
 		*used = (struct used_field){ .field = arena_str(context->memory, used->field),
 			                     .user = used->user };
-	reference_store_free(store);
 	/* If the topics do not exist, a later stage explains what to do. */
 	return rc.code == RC_NOT_FOUND ? OK : rc;
 }

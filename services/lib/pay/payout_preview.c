@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/pay/payout_preview.h"
 
-#include <stdlib.h>
-
 #include "common/base/id_map.h"
 #include "services/commissions/guarantee.h"
 #include "services/lib/pay/close_preview.h"

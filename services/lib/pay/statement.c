@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/pay/statement.h"
 
-#include <stdlib.h>
-
 #include "common/adapters/system_clock.h"
 #include "common/base/message_text.h"
 #include "common/domain/money.h"

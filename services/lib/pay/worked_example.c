@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/pay/worked_example.h"
 
-#include <stdlib.h>
-
 #include "common/base/limits.h"
 #include "common/domain/money.h"
 #include "services/commissions/component.h"

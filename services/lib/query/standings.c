@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/query/standings.h"
 
-#include <stdlib.h>
-
 #include "common/domain/prizes.h"
 
 struct rc leaderboard_read(struct query *q, struct key_spec board, int64_t max_entries,

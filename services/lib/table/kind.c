@@ -5,6 +5,7 @@
  */
 #include "services/lib/table/kind.h"
 
+#include "common/base/array.h"
 #include "common/base/must.h"
 #include "events.h"
 
@@ -61,10 +62,7 @@ const struct kind *kind_of_type(struct str type, bool *withdrawn)
 
 const struct field *record_field(const struct record_type *type, struct str name)
 {
-	for (unsigned i = 0; i < type->field_count; i++)
-		if (str_eq(name, type->fields[i].name))
-			return &type->fields[i];
-	return NULL;
+	return FIND_BY_N(type->fields, type->field_count, name, name);
 }
 
 const struct field *kind_rows(const struct kind *kind)

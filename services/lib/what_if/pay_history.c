@@ -118,8 +118,7 @@ static struct rc replay_orders(struct run *r, struct reference_store *store)
 		TRY(kafka_cluster_committed_so_far(session->cluster, fleet.group, fleet.topic,
 		                                   fleet.partitions, session->memory, h->cursors));
 	}
-	spans = arena_alloc(session->memory, (size_t)fleet.partitions * sizeof(*spans));
-	TRY(kafka_cluster_spans(session->cluster, fleet.topic, fleet.partitions, spans));
+	TRY(session_spans(session, &fleet, &spans));
 	settings.partitions = fleet.partitions;
 	r->orders = replay_new(&orders_worker, &settings, store, &sink);
 	for (r->partition = 0; r->partition < fleet.partitions; r->partition++)
@@ -199,8 +198,7 @@ struct rc pay_history_run(struct pay_history *history, struct reference_store *s
                           int64_t *rejected)
 {
 	struct run r = { .history = history,
-		         .reference = { store, reference_store_newest_end(store),
-		                        history->published.logic_version } };
+		         .reference = newest_reference(store, history->published.logic_version) };
 	struct rc rc = replay_orders(&r, store);
 
 	replay_free(r.orders);

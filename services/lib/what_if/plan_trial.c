@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/what_if/plan_trial.h"
 
-#include <stdlib.h>
-
 #include "common/base/must.h"
 #include "common/domain/kpi.h"
 #include "services/lib/admin/letter.h"
@@ -95,8 +93,7 @@ static struct rc read_reference(struct trial_run *t)
 	struct reference_store *store = t->result->store;
 
 	TRY(reference_read(t->session, store));
-	t->result->reference = (struct reference){ store, reference_store_newest_end(store),
-		                                   commissions_worker.logic_version };
+	t->result->reference = newest_reference(store, commissions_worker.logic_version);
 	return OK;
 }
 

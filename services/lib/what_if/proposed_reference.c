@@ -7,6 +7,7 @@
 #include "services/lib/what_if/proposed_reference.h"
 
 #include "common/base/id_map.h"
+#include "services/lib/admin/outputs.h"
 #include "services/lib/pay/preview/preview.h"
 
 struct proposed_id {
@@ -69,15 +70,10 @@ static void add_proposed(struct overlay *o, int64_t end_offset)
 static bool replace_plan(struct overlay *o, const struct message *m, struct plan_defined plan)
 {
 	SCOPED_ARENA(scratch, 65536);
-	const struct plan_defined *published;
-	struct envelope envelope;
-	struct fault fault;
+	const struct plan_defined *published = event_data(m, &plan_defined_type, &scratch);
 
-	if (!envelope_decode(m, STR("reference"), 0, &scratch, &envelope, &fault) ||
-	    !str_eq(envelope.event.type, STR("plan.defined")) ||
-	    !envelope_data(&envelope, &plan_defined_type, &scratch, &fault))
+	if (!published)
 		return false;
-	published = envelope.event.data;
 	plan.version = published->version;
 	plan.has_valid_from_ms = published->has_valid_from_ms;
 	plan.valid_from_ms = published->valid_from_ms;

@@ -110,9 +110,7 @@ static struct rc read_reference(struct what_if *w)
 	TRY(reference_read(w->session, w->stores[SCENARIO_CURRENT]));
 	TRY(proposed_reference_read(&w->set, w->stores[SCENARIO_PROPOSED]));
 	for (enum scenario s = 0; s < SCENARIOS; s++)
-		w->references[s] =
-			(struct reference){ w->stores[s], reference_store_newest_end(w->stores[s]),
-			                    commissions_worker.logic_version };
+		w->references[s] = newest_reference(w->stores[s], commissions_worker.logic_version);
 	w->participants =
 		reference_participants(&w->references[SCENARIO_PROPOSED], w->session->memory);
 	for (unsigned i = 0; i < w->set.document.count; i++)

@@ -182,8 +182,7 @@ static struct rc read_installation(struct report_command *r)
 
 	TRY(session_fleet(r->session, worker_find(STR("leads")), &r->fleet));
 	TRY(reference_read(r->session, r->store));
-	reference = (struct reference){ r->store, reference_store_newest_end(r->store),
-		                        r->fleet.worker->logic_version };
+	reference = newest_reference(r->store, r->fleet.worker->logic_version);
 	r->zone = reference_zone(&reference, r->now_ms);
 	return OK;
 }

@@ -5,6 +5,7 @@
 #include "services/tallyctl/dlq/dlq_filter.h"
 
 #include "common/host/spelling.h"
+#include "services/lib/admin/outputs.h"
 
 static struct rc read_time(const struct invocation *invocation, const char *flag, int64_t *out)
 {
@@ -92,8 +93,7 @@ static struct rc read_topic(const struct invocation *invocation, const struct wo
 	topic = str_without_prefix(topic, str_from_c(invocation->config->topic_prefix));
 	if (str_ends(topic, STR(".dlq")))
 		topic.len -= strlen(".dlq");
-	*out = worker_of_topic(workers,
-	                       arena_printf(invocation->memory, "%.*s", STR_ARG(topic)).ptr);
+	*out = topic_reader(topic);
 	return *out ? OK
 	            : rc_fail(RC_USAGE, "--topic %s: not an input topic; see tallyctl describe",
 	                      given);

@@ -319,17 +319,13 @@ static struct rc check_dead_letters(struct doctor *d, struct findings *f, struct
 	int64_t sum = 0;
 
 	for (unsigned i = 0; i < d->fleet_count; i++) {
-		struct dlq dlq;
+		SCOPED_DLQ(dlq, d->session, &d->fleets[i]);
 		int64_t open = 0;
-		struct rc rc;
 
-		dlq_init(&dlq, d->session, &d->fleets[i]);
-		rc = dlq_read(&dlq, &all, true);
-		for (int32_t p = 0; rc_ok(rc) && p < d->fleets[i].partitions; p++)
+		TRY(dlq_read(&dlq, &all, true));
+		for (int32_t p = 0; p < d->fleets[i].partitions; p++)
 			for (size_t e = 0; e < dlq.partitions[p].count; e++)
 				open += !dlq.partitions[p].entries[e].redriven;
-		dlq_release(&dlq);
-		TRY(rc);
 		if (open)
 			findings_warning(f, str_from_c(d->fleets[i].topic),
 			                 "%" PRId64 " refused records are open: see tallyctl dlq "
@@ -365,12 +361,11 @@ static void add_to_sample(void *self, const struct message *message)
 static struct rc measure_day(struct doctor *d, const struct fleet *fleet, int64_t *records,
                              int64_t *bytes)
 {
-	size_t count = (size_t)fleet->partitions;
-	struct log_span *spans = arena_alloc(d->session->memory, count * sizeof(*spans));
+	struct log_span *spans;
 	int64_t since_ms = letter_now_ms() - MS_PER_DAY, day = 0, next;
 	struct sample sample = { 0 };
 
-	TRY(kafka_cluster_spans(d->session->cluster, fleet->topic, fleet->partitions, spans));
+	TRY(session_spans(d->session, fleet, &spans));
 	for (int32_t p = 0; p < fleet->partitions; p++) {
 		struct log_span newest = spans[p];
 		int64_t from;

@@ -4,7 +4,6 @@
  * shows the demand and the days of cover. See docs/reference/rules/balances.md.
  */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "common/base/timestamp.h"
 #include "services/lib/query/keys.h"

@@ -11,17 +11,6 @@
 
 #include "services/tallyctl/explain/explain.h"
 
-/* These loops declare their variables, and skip NULL or a JSON value of another type. */
-#define FOR_EACH_ELEMENT(item, array)                                                          \
-	for (yyjson_arr_iter item##_i_ = yyjson_arr_iter_with(array), *item##_p_ = &item##_i_; \
-	     item##_p_; item##_p_ = NULL)                                                      \
-		for (yyjson_val * item; (item = yyjson_arr_iter_next(item##_p_));)
-#define FOR_EACH_MEMBER(key, value, object)                                                  \
-	for (yyjson_obj_iter key##_i_ = yyjson_obj_iter_with(object), *key##_p_ = &key##_i_; \
-	     key##_p_; key##_p_ = NULL)                                                      \
-		for (yyjson_val * key, *value; (key = yyjson_obj_iter_next(key##_p_)) &&     \
-		                               (value = yyjson_obj_iter_get_val(key));)
-
 /* A change to one public field. */
 struct history_change {
 	struct history_change *next;

@@ -6,6 +6,7 @@
 
 #include "common/base/hash.h"
 #include "common/host/connection.h"
+#include "services/lib/admin/outputs.h"
 #include "services/lib/query/keys.h"
 #include "services/tallyctl/explain/explain_history.h"
 
@@ -19,18 +20,12 @@ static void take_answer(void *self, const struct message *m)
 {
 	struct answers *a = self;
 	const struct contact_suppressed *answer;
-	struct envelope envelope;
-	struct fault fault;
 	SCOPED_ARENA(scratch, 1U << 14);
 
 	if (!m->key.ptr || !str_eq(m->key, a->customer_key))
 		return;
-	if (!envelope_decode(m, STR(""), 0, &scratch, &envelope, &fault) ||
-	    !str_eq_c(envelope.event.type, contact_suppressed_type.name) ||
-	    !envelope_data(&envelope, &contact_suppressed_type, &scratch, &fault))
-		return;
-	answer = envelope.event.data;
-	if (str_eq(answer->contact_id, a->contact_id))
+	answer = event_data(m, &contact_suppressed_type, &scratch);
+	if (answer && str_eq(answer->contact_id, a->contact_id))
 		a->campaign_id = arena_str(a->memory, answer->campaign_id);
 }
 

@@ -119,19 +119,14 @@ struct rc compatibility_check_records(struct session *session, bool changes_funn
                                       struct findings *findings)
 {
 	const struct kind *plans = kind_find(STR("plan"));
-	struct reference_set set;
-	struct rc rc;
+	SCOPED_REFERENCE_SET(set);
 
-	reference_set_init(&set);
-	rc = reference_set_open(&set, session, true);
-	if (rc_ok(rc)) {
-		catalog_each_at(set.catalog, plans, letter_now_ms(), check_plan, findings);
-		/* The last version of a plan may be scheduled for a later date. */
-		catalog_each_at(set.catalog, plans, INT64_MAX - 1, check_plan, findings);
-	}
-	for (const struct kind *kind = kinds; rc_ok(rc) && changes_funnel && kind->word; kind++)
+	TRY(reference_set_open(&set, session, true));
+	catalog_each_at(set.catalog, plans, letter_now_ms(), check_plan, findings);
+	/* The last version of a plan may be scheduled for a later date. */
+	catalog_each_at(set.catalog, plans, INT64_MAX - 1, check_plan, findings);
+	for (const struct kind *kind = kinds; changes_funnel && kind->word; kind++)
 		catalog_each_version(set.catalog, kind->word, check_funnel,
 		                     &(struct funnel_check){ set.catalog, findings });
-	reference_set_release(&set);
-	return rc;
+	return OK;
 }

@@ -160,8 +160,7 @@ static bool advances_first(const struct worker *worker)
 
 static struct reference active_rules(const struct upgrade *u, const struct worker_status *status)
 {
-	return (struct reference){ u->store, reference_store_newest_end(u->store),
-		                   (uint32_t)status->logic.lowest };
+	return newest_reference(u->store, (uint32_t)status->logic.lowest);
 }
 
 static bool changes_funnel(const struct upgrade *u)

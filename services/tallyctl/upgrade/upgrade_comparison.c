@@ -263,12 +263,8 @@ static struct rc compare(struct comparison *c, struct findings *findings, struct
 	const struct fleet *fleets = c->request->fleets;
 	struct arena *arena = c->session->memory;
 
-	for (unsigned i = 0; i < c->request->count; i++) {
-		c->recent[i] =
-			arena_alloc(arena, (size_t)fleets[i].partitions * sizeof(struct log_span));
-		TRY(kafka_cluster_spans(c->session->cluster, fleets[i].topic, fleets[i].partitions,
-		                        c->recent[i]));
-	}
+	for (unsigned i = 0; i < c->request->count; i++)
+		TRY(session_spans(c->session, &fleets[i], &c->recent[i]));
 	TRY(process(c, read_earlier));
 	for (unsigned i = 0; i < c->request->count; i++)
 		upgrade_worker(c, fleets[i].worker);

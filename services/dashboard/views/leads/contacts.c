@@ -9,12 +9,10 @@
 /* Copies one list of the document, adding the names of channels and campaigns. */
 static void put_list(struct view *v, yyjson_val *history, const char *name)
 {
-	yyjson_val *rows = yyjson_obj_get(history, name), *row;
-	size_t i, count;
+	yyjson_val *rows = yyjson_obj_get(history, name);
 
 	json_put_open(&v->json, name, '[');
-	yyjson_arr_foreach(rows, i, count, row)
-	{
+	FOR_EACH_ELEMENT (row, rows) {
 		json_open(&v->json, '{');
 		view_put_members_except(v, row, "");
 		view_called(v, "channel_name", STR("channel"), json_text_at(row, "channel_id"));

@@ -16,11 +16,7 @@
 
 static bool take_reasons(struct redrive_request *out, yyjson_val *value)
 {
-	size_t i, count;
-	yyjson_val *one;
-
-	yyjson_arr_foreach(value, i, count, one)
-	{
+	FOR_EACH_ELEMENT (one, value) {
 		enum reason reason = reason_find(json_text_of(one));
 
 		if (reason == REASON_NONE)
@@ -92,13 +88,9 @@ static const char *take_member(struct str name, yyjson_val *value, struct redriv
 
 static const char *take_members(yyjson_val *object, struct redrive_request *out)
 {
-	size_t at, count;
-	yyjson_val *key, *value;
-
 	if (!yyjson_is_obj(object))
 		return "the body must be a JSON object";
-	yyjson_obj_foreach(object, at, count, key, value)
-	{
+	FOR_EACH_MEMBER (key, value, object) {
 		struct str name = json_text_of(key);
 		const char *error = yyjson_obj_getn(object, name.ptr, name.len) == value
 		                            ? take_member(name, value, out)

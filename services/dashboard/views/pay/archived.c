@@ -10,7 +10,6 @@
 #include "common/host/connection.h"
 #include "common/runtime/archive.h"
 #include "services/lib/query/shards.h"
-#include "services/workers.h"
 
 #define RETRY_DELAY_MS 30000
 

@@ -31,14 +31,9 @@ static bool is_seen(const struct view *v, yyjson_val *split)
 
 static bool sees_any(const struct view *v, yyjson_val *people)
 {
-	yyjson_val *one;
-	size_t i, most;
-
-	yyjson_arr_foreach(people, i, most, one)
-	{
+	FOR_EACH_ELEMENT (one, people)
 		if (is_seen(v, one))
 			return true;
-	}
 	return false;
 }
 
@@ -61,12 +56,8 @@ static bool sees_order(const struct view *v, yyjson_val *order)
 /* As it is, with what the payee and the team are called. */
 static void put_split(struct view *v, yyjson_val *split)
 {
-	yyjson_val *name, *value;
-	size_t i, most;
-
 	json_open(&v->json, '{');
-	yyjson_obj_foreach(split, i, most, name, value)
-	{
+	FOR_EACH_MEMBER (name, value, split) {
 		struct str key = json_text_of(name);
 		struct str id = json_text_of(value);
 
@@ -87,15 +78,10 @@ static void put_split(struct view *v, yyjson_val *split)
 
 static void put_splits(struct view *v, yyjson_val *splits)
 {
-	yyjson_val *split;
-	size_t i, most;
-
 	json_open(&v->json, '[');
-	yyjson_arr_foreach(splits, i, most, split)
-	{
+	FOR_EACH_ELEMENT (split, splits)
 		if (is_seen(v, split))
 			put_split(v, split);
-	}
 	json_close(&v->json, ']');
 }
 
@@ -109,26 +95,19 @@ static void put_object_except(struct view *v, yyjson_val *object, const char *hi
 static void put_lines(struct view *v, yyjson_val *lines)
 {
 	const char *hidden = access_hides(v, STR("goods_cost")) ? "cost unit_cost" : "";
-	yyjson_val *line;
-	size_t i, count;
 
 	json_open(&v->json, '[');
-	yyjson_arr_foreach(lines, i, count, line)
-	{
+	FOR_EACH_ELEMENT (line, lines)
 		put_object_except(v, line, hidden);
-	}
 	json_close(&v->json, ']');
 }
 
 static void put_order(struct view *v, yyjson_val *order, const struct order *record)
 {
 	int64_t weights = 0;
-	size_t i, most;
-	yyjson_val *name, *value;
 
 	json_put_open(&v->json, "order", '{');
-	yyjson_obj_foreach(order, i, most, name, value)
-	{
+	FOR_EACH_MEMBER (name, value, order) {
 		struct str key = json_text_of(name);
 
 		if (is_hidden(key) ||

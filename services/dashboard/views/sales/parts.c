@@ -9,8 +9,6 @@
  */
 #include "services/dashboard/views/sales/parts.h"
 
-#include <stdlib.h>
-
 #include "common/base/array.h"
 #include "services/dashboard/views/access.h"
 #include "services/dashboard/views/download.h"

@@ -17,7 +17,6 @@
 #include "services/lib/table/table_value.h"
 #include "services/shared/features.h"
 #include "services/shared/fold.h"
-#include "services/workers.h"
 
 /* The close looks for this first line in stored audit entries, so the text must not change. */
 #define OWN_PAY_NOTE "The author is the payee of adjustment "

@@ -4,6 +4,7 @@
 #include "common/base/array.h"
 #include "common/base/timestamp.h"
 #include "common/host/connection.h"
+#include "services/lib/admin/outputs.h"
 #include "services/lib/table/table_writer.h"
 
 /* Outcomes are searched for this long after the end of the time range. */
@@ -29,18 +30,6 @@ void audit_trail_release(struct audit_trail *trail)
 }
 
 /* ---- reading ---- */
-
-static const struct operation_recorded *decode(const struct message *message, struct arena *arena)
-{
-	struct envelope envelope;
-	struct fault fault;
-
-	if (!envelope_decode(message, STR(AUDIT_TOPIC), 0, arena, &envelope, &fault) ||
-	    !str_eq_c(envelope.event.type, operation_recorded_type.name) ||
-	    !envelope_data(&envelope, &operation_recorded_type, arena, &fault))
-		return NULL;
-	return envelope.event.data;
-}
 
 static bool matches(const struct audit_filter *filter, const struct operation_recorded *record)
 {
@@ -110,7 +99,7 @@ void audit_trail_add(void *self, const struct message *message)
 	const struct position *known;
 
 	arena_clear(&trail->scratch);
-	record = decode(message, &trail->scratch);
+	record = event_data(message, &operation_recorded_type, &trail->scratch);
 	if (!record) {
 		trail->unreadable += in_range;
 		return;

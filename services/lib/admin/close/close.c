@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/close/close.h"
 
-#include <stdlib.h>
-
 #include "services/lib/admin/close/closing.h"
 #include "services/lib/admin/integrity/integrity.h"
 #include "services/lib/admin/letter.h"

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/events/location_check.h"
 
-#include <stdlib.h>
-
 #include "common/base/id_map.h"
 #include "services/shared/fold.h"
 #include "services/lib/query/keys.h"

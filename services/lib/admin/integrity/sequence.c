@@ -2,7 +2,6 @@
 #include "services/lib/admin/integrity/sequence.h"
 
 #include <stdbool.h>
-#include <stdlib.h>
 
 #include "common/base/array.h"
 #include "common/base/compare.h"

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/admin/items/open_items.h"
 
-#include <stdlib.h>
-
 #include "common/base/limits.h"
 #include "services/lib/admin/digest.h"
 #include "services/lib/admin/items/closed_months.h"
@@ -12,7 +10,6 @@
 #include "services/lib/table/currency.h"
 #include "services/lib/table/json_text.h"
 #include "services/lib/table/kind.h"
-#include "services/workers.h"
 
 /* With the close's transactional ID, no two decisions or closes can act on the same list. */
 #define TRANSACTION_NAME "period"

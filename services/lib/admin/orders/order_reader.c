@@ -10,7 +10,6 @@
 #include "common/runtime/archive.h"
 #include "services/lib/admin/letter.h"
 #include "services/lib/query/indexes.h"
-#include "services/workers.h"
 
 #define PROGRESS_ORDERS 250000
 #define MAX_INDEXED_DAYS 7500     /* A longer range is assumed to contain all orders. */

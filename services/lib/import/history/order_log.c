@@ -10,10 +10,9 @@ const char *const transfer_kind_names[TRANSFER_KINDS] = { "payment", "refund", "
 struct rc order_log_read(struct session *session, const struct fleet *fleet, int64_t since_ms,
                          record_fn *each, void *self)
 {
-	struct log_span *spans =
-		arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(*spans));
+	struct log_span *spans;
 
-	TRY(kafka_cluster_spans(session->cluster, fleet->topic, fleet->partitions, spans));
+	TRY(session_spans(session, fleet, &spans));
 	for (int32_t p = 0; p < fleet->partitions; p++) {
 		if (since_ms > 0)
 			TRY(kafka_cluster_offset_at(session->cluster, fleet->topic, p, since_ms,
