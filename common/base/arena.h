@@ -58,6 +58,9 @@ void *arena_resize(struct arena *, void *block, size_t size_now, size_t size);
 		ARENA_ROOM(arena, items, count, capacity); \
 		(items)[(count)++] = (__VA_ARGS__);        \
 	} while (0)
+/* Returns a shallow copy of a variable or compound literal, which is evaluated once. */
+#define ARENA_COPY(arena, ...) \
+	memcpy(arena_alloc(arena, sizeof(__VA_ARGS__)), &(__VA_ARGS__), sizeof(__VA_ARGS__))
 /* A copy in the arena; an absent string stays absent. */
 struct str arena_str(struct arena *, struct str);
 /* Concatenation of count strings. */

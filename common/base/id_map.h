@@ -21,6 +21,9 @@ struct id_map {
 
 #define ID_MAP(type, in_arena) ((struct id_map){ .arena = (in_arena), .item_size = sizeof(type) })
 
+/* Works like FOR_EACH for the items of a map. */
+#define FOR_EACH_IN_MAP(type, item, map) FOR_EACH_N (type, item, (type *)(map).items, (map).count)
+
 /* Returns the item with this ID, adding a zeroed item if there is none. */
 void *id_map_get(struct id_map *, struct str id);
 /* Does the same, but copies the ID of a new item into the map's arena. */

@@ -90,16 +90,15 @@ struct str catalog_campaign(const struct catalog *catalog, struct str id)
 void catalog_init_unlimited(struct catalog *catalog, const struct catalog *source)
 {
 	const struct id_map *campaigns = &source->kinds[CAMPAIGNS].entries;
-	const struct catalog_entry *entries = campaigns->items;
 
 	catalog_init(catalog);
 	catalog->unlimited = true;
 	catalog->complete = source->complete;
-	for (unsigned i = 0; i < campaigns->count; i++) {
+	FOR_EACH_IN_MAP (const struct catalog_entry, entry, *campaigns) {
 		struct catalog_entry *copy =
-			id_map_intern(&catalog->kinds[CAMPAIGNS].entries, entries[i].id);
+			id_map_intern(&catalog->kinds[CAMPAIGNS].entries, entry->id);
 
-		copy->name = arena_str(&catalog->memory, entries[i].name);
+		copy->name = arena_str(&catalog->memory, entry->name);
 	}
 }
 

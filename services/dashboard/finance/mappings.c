@@ -20,16 +20,14 @@ static struct rc run_save(struct operation *op)
 
 struct rc view_mappings(struct view *v)
 {
-	const struct mapping_saved *saved = v->snapshot->mappings.items;
-
 	if (v->post)
 		return operation_defer(v, run_save);
 	if (!v->snapshot->loaded)
 		return view_missing_reference(v);
 	json_put_open(&v->json, "rows", '[');
-	for (unsigned i = 0; i < v->snapshot->mappings.count; i++)
-		if (saved[i].mapping.ptr)
-			view_record(v, &mapping_saved_type, &saved[i]);
+	FOR_EACH_IN_MAP (const struct mapping_saved, saved, v->snapshot->mappings)
+		if (saved->mapping.ptr)
+			view_record(v, &mapping_saved_type, saved);
 	json_close(&v->json, ']');
 	return OK;
 }

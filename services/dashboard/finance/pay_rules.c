@@ -73,11 +73,9 @@ static void put_history(struct view *v, const struct snapshot_pay_rule *listed)
 
 struct rc view_pay_rules(struct view *v)
 {
-	const struct snapshot_pay_rule *rules = v->snapshot->pay_rules.items;
-
 	json_put_open(&v->json, "rows", '[');
-	for (unsigned i = 0; i < v->snapshot->pay_rules.count; i++)
-		put_history(v, &rules[i]);
+	FOR_EACH_IN_MAP (const struct snapshot_pay_rule, rule, v->snapshot->pay_rules)
+		put_history(v, rule);
 	json_close(&v->json, ']');
 	return OK;
 }

@@ -101,18 +101,17 @@ static bool fires(const struct preview *p, const struct candidate *scope,
 
 static void put_firing(struct view *v, const struct preview *p, const struct id_map *scopes)
 {
-	const struct candidate *items = scopes->items;
 	struct measured measured = threshold_measure(&rule_defined_type, &p->rule);
 	struct score_unit unit = score_unit_of(measured.measure, measured.of, p->currency);
 	struct threshold_check check;
 	int64_t total = 0;
 
 	json_put_open(&v->json, "rows", '[');
-	for (unsigned i = 0; i < scopes->count; i++) {
-		if (!fires(p, &items[i], &check) || total++ >= MAX_LISTED)
+	FOR_EACH_IN_MAP (const struct candidate, scope, *scopes) {
+		if (!fires(p, scope, &check) || total++ >= MAX_LISTED)
 			continue;
 		json_open(&v->json, '{');
-		view_put_id(v, p->rule.kind, items[i].id);
+		view_put_id(v, p->rule.kind, scope->id);
 		json_put_str(&v->json, "value", score_unit_text(unit, check.value, v->arena));
 		json_close(&v->json, '}');
 	}

@@ -89,15 +89,13 @@ struct rc view_quotas(struct view *v)
 
 static void put_logins(struct view *v, struct str id)
 {
-	const struct user *users = v->users->by_login.items;
-
 	json_put_open(&v->json, "logins", '[');
-	for (unsigned i = 0; i < v->users->by_login.count; i++) {
-		if (!str_eq(users[i].payee_id, id))
+	FOR_EACH_IN_MAP (const struct user, user, v->users->by_login) {
+		if (!str_eq(user->payee_id, id))
 			continue;
 		json_open(&v->json, '{');
-		json_put_str(&v->json, "login", users[i].login);
-		user_roles_put(users[i].roles, &v->json);
+		json_put_str(&v->json, "login", user->login);
+		user_roles_put(user->roles, &v->json);
 		json_close(&v->json, '}');
 	}
 	json_close(&v->json, ']');

@@ -316,9 +316,8 @@ static struct rc write_response(struct view *v)
  * Without Kafka, the fiscal year is read from Redis. */
 static struct rc resolve_periods(struct view *v)
 {
-	struct route *route = arena_alloc(v->arena, sizeof(*route));
+	struct route *route = ARENA_COPY(v->arena, *v->route);
 
-	*route = *v->route;
 	v->route = route;
 	v->fiscal = reference_fiscal_year(v->reference);
 	if (!v->snapshot->loaded && !(route->flags & ROUTE_NO_REDIS)) {

@@ -88,13 +88,11 @@ static void collect(struct collector *c, yyjson_val *value)
 
 static void put_field_labels(struct json *j, const struct id_map *fields)
 {
-	const struct str *names = fields->items;
-
 	json_put_open(j, "field_labels", '[');
-	for (unsigned i = 0; i < fields->count; i++) {
+	FOR_EACH_IN_MAP (const struct str, name, *fields) {
 		json_open(j, '{');
-		json_put_str(j, "field", names[i]);
-		json_put_label(j, "", names[i], fields->arena);
+		json_put_str(j, "field", *name);
+		json_put_label(j, "", *name, fields->arena);
 		json_close(j, '}');
 	}
 	json_close(j, ']');

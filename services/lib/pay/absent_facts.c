@@ -161,13 +161,11 @@ static const char *field_to_map(struct str field, struct arena *arena)
 
 void absent_facts_warn(const struct absent_facts *s, struct findings *findings)
 {
-	const struct used_field *used = s->used.items;
-
-	for (unsigned i = 0; i < s->used.count; i++)
-		if (used[i].heading.ptr && absent_facts_include(s, used[i].field))
+	FOR_EACH_IN_MAP (const struct used_field, used, s->used)
+		if (used->heading.ptr && absent_facts_include(s, used->field))
 			findings_warning(findings, STR(""),
 			                 "a plan depends on \"%.*s\", but no order supplies this "
 			                 "fact: map %s",
-			                 STR_ARG(used[i].heading),
-			                 field_to_map(used[i].field, s->used.arena));
+			                 STR_ARG(used->heading),
+			                 field_to_map(used->field, s->used.arena));
 }

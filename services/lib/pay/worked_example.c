@@ -87,7 +87,7 @@ static int64_t or_default(int64_t value, int64_t fallback)
 struct rc worked_example_of(const struct plan_defined_component *given, struct example_input input,
                             struct arena *arena, struct worked_example *out)
 {
-	struct plan_defined_component *component = arena_alloc(arena, sizeof(*component));
+	struct plan_defined_component *component = ARENA_COPY(arena, *given);
 	struct plan_defined plan = { .components = { component, 1, 1 } };
 	struct part part = { .component = component, .row = given->rows.items };
 	size_t max_points = INTERVALS + 1 + 2 * (size_t)part.row->bands.count;
@@ -97,7 +97,6 @@ struct rc worked_example_of(const struct plan_defined_component *given, struct e
 	struct due due;
 
 	TRY(check_tiers(&part.row->bands));
-	*component = *given;
 	component->factor = NULL;
 	if (component_has_quota(component))
 		part.target_minor = or_default(input.quota, DEFAULT_TOTAL);

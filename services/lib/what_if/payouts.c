@@ -143,13 +143,12 @@ static struct what_if_payee *payee_of(struct payouts *p, struct str id)
 
 static void reset_totals(struct payouts *p)
 {
-	struct what_if_payee *payees = p->payees->items;
 	enum scenario s = p->scenario;
 
-	for (unsigned i = 0; i < p->payees->count; i++) {
-		payees[i].earned_minor[s] = payees[i].paid_minor[s] = 0;
-		for (size_t month = 0; month < ARRAY_LENGTH(payees[i].months_minor[s]); month++)
-			payees[i].earned_minor[s] += payees[i].months_minor[s][month];
+	FOR_EACH_IN_MAP (struct what_if_payee, payee, *p->payees) {
+		payee->earned_minor[s] = payee->paid_minor[s] = 0;
+		for (size_t month = 0; month < ARRAY_LENGTH(payee->months_minor[s]); month++)
+			payee->earned_minor[s] += payee->months_minor[s][month];
 	}
 }
 

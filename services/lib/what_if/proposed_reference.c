@@ -49,8 +49,6 @@ static void add_definition(struct reference_store *store, const struct definitio
 /* A withdrawal ends only the records at lower offsets. */
 static void add_proposed(struct overlay *o, int64_t end_offset)
 {
-	struct proposed_id *ids = o->ids.items;
-
 	for (unsigned i = 0; i < o->document->count; i++) {
 		const struct definition *d = &o->document->definitions[i];
 		const struct proposed_id *id = id_map_find(&o->ids, o->keys[i]);
@@ -61,8 +59,8 @@ static void add_proposed(struct overlay *o, int64_t end_offset)
 		                         end_offset - (!d->withdrawn && i < id->last_withdrawal));
 		add_definition(o->store, d);
 	}
-	for (unsigned i = 0; i < o->ids.count; i++)
-		ids[i].up_to_date = true;
+	FOR_EACH_IN_MAP (struct proposed_id, proposed, o->ids)
+		proposed->up_to_date = true;
 	o->up_to_date = true;
 }
 

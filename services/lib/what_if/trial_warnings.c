@@ -78,14 +78,13 @@ static void check_partner(void *self, int32_t partition, const struct cell *cell
 
 void trial_warnings_finish(struct trial_warnings *w, struct close_preview *preview)
 {
-	const struct incomplete_order *orders = w->orders.items;
 	struct absent_facts facts = absent_facts_of(w->reference, w->orders.arena);
 
 	absent_facts_add_orders(&facts, preview->workers);
 	absent_facts_warn(&facts, w->findings);
 	preview_each_entity(preview->workers, &commissions_worker, check_totals, w);
 	preview_each_entity(preview->workers, &orders_worker, check_partner, w);
-	FOR_EACH_N (const struct incomplete_order, order, orders, w->orders.count)
+	FOR_EACH_IN_MAP (const struct incomplete_order, order, w->orders)
 		if (order->lacks_cost || order->lacks_fact)
 			findings_warning(
 				w->findings, STR(""),

@@ -17,21 +17,20 @@
 
 static void put_carryovers(const struct recalculate_result *result, struct invocation *to)
 {
-	const struct carryover *rows = result->carryovers.items;
 	unsigned shown = 0;
 
-	for (unsigned i = 0; i < result->carryovers.count; i++) {
-		if (!rows[i].amount_minor)
+	FOR_EACH_IN_MAP (const struct carryover, row, result->carryovers) {
+		if (!row->amount_minor)
 			continue;
 		if (!shown++)
 			buf_printf(to->out,
 			           "\nof these differences, earned in another month\n"
 			           "%-24s %-8s %-8s %16s\n",
 			           "person", "earned", "paid in", "difference");
-		buf_printf(to->out, "%-24.*s %-8.*s %-8.*s %16.*s\n", STR_ARG(rows[i].payee_id),
-		           STR_ARG(rows[i].earned_month), STR_ARG(rows[i].paid_month),
-		           STR_ARG(amount_text(to->memory, rows[i].amount_minor,
-		                               result->pay.currency)));
+		buf_printf(
+			to->out, "%-24.*s %-8.*s %-8.*s %16.*s\n", STR_ARG(row->payee_id),
+			STR_ARG(row->earned_month), STR_ARG(row->paid_month),
+			STR_ARG(amount_text(to->memory, row->amount_minor, result->pay.currency)));
 	}
 }
 

@@ -339,11 +339,10 @@ static struct rc compare_rules(struct upgrade *u, int64_t since_ms)
 
 static struct rc create_topics(struct upgrade *u)
 {
-	struct invocation *create = arena_zalloc(u->session->memory, sizeof(*create));
+	struct invocation *create = ARENA_COPY(u->session->memory, *u->invocation);
 	SCOPED_BUF(discarded);
 	struct rc rc;
 
-	*create = *u->invocation;
 	create->value_count = 0;
 	create->out = &discarded;
 	rc = command_topics_create(create);

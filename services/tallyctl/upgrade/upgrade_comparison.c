@@ -101,28 +101,26 @@ static bool on_entry(void *self, int64_t tag, const struct output *output, const
 
 static void report(const struct comparison *c, struct str currency, struct findings *findings)
 {
-	const struct rejection *rejections = c->rejections.items;
-	const struct balance_sum *sums = c->balances.items;
 	struct arena *arena = c->session->memory;
 
-	for (unsigned i = 0; i < c->rejections.count; i++)
-		if (rejections[i].counts[UPGRADED] > rejections[i].counts[ACTIVE])
+	FOR_EACH_IN_MAP (const struct rejection, rejection, c->rejections)
+		if (rejection->counts[UPGRADED] > rejection->counts[ACTIVE])
 			findings_error(findings, STR(""), "the new rules would reject %.*s: %.*s",
-			               STR_ARG(rejections[i].event), STR_ARG(rejections[i].cause));
-	for (unsigned i = 0; i < c->balances.count; i++) {
+			               STR_ARG(rejection->event), STR_ARG(rejection->cause));
+	FOR_EACH_IN_MAP (const struct balance_sum, sum, c->balances) {
 		int64_t difference;
 		struct str amount;
 
-		(void)__builtin_sub_overflow(sums[i].amounts[UPGRADED], sums[i].amounts[ACTIVE],
+		(void)__builtin_sub_overflow(sum->amounts[UPGRADED], sum->amounts[ACTIVE],
 		                             &difference);
 		if (difference == 0)
 			continue;
-		amount = sums[i].is_money ? amount_text(arena, difference, currency)
-		                          : arena_printf(arena, "%" PRId64, difference);
+		amount = sum->is_money ? amount_text(arena, difference, currency)
+		                       : arena_printf(arena, "%" PRId64, difference);
 		findings_warning(
 			findings, STR(""),
 			"if the new rules had applied to recent events, %.*s would differ by %.*s",
-			STR_ARG(sums[i].name), STR_ARG(amount));
+			STR_ARG(sum->name), STR_ARG(amount));
 	}
 }
 

@@ -94,10 +94,8 @@ struct sort_record candidate_record(const struct candidate *c, int64_t partition
 
 static void flush_candidates(struct order_search *s)
 {
-	const struct candidate *batch = s->orders.items;
-
-	for (unsigned i = 0; i < s->orders.count; i++)
-		sorter_add(s->candidates, candidate_record(&batch[i], 0, 0));
+	FOR_EACH_IN_MAP (const struct candidate, candidate, s->orders)
+		sorter_add(s->candidates, candidate_record(candidate, 0, 0));
 	arena_release(s->orders.arena);
 	s->orders = ID_MAP(struct candidate, s->orders.arena);
 }

@@ -16,11 +16,10 @@ static void list_channels(struct order_search *s, const struct figures *whole)
 {
 	struct order_row rest = { .share = { .collected_minor = whole->collected_minor,
 		                             .refunded_minor = whole->refunded_minor } };
-	const struct channel_cash *channels = s->channels.items;
 
 	if (s->incomplete) /* A partial sum would be mistaken for the total. */
 		return;
-	FOR_EACH_N (const struct channel_cash, channel, channels, s->channels.count) {
+	FOR_EACH_IN_MAP (const struct channel_cash, channel, s->channels) {
 		struct order_row row = { .share = { .collected_minor = channel->collected_minor,
 			                            .refunded_minor = channel->refunded_minor } };
 

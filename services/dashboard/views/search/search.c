@@ -50,12 +50,11 @@ static void find_scopes(const struct view *v, struct hits *hits)
 	for (unsigned i = 0; i < v->snapshot->scope_count; i++)
 		add_if_matching(v, v->snapshot->scopes[i], hits);
 	FOR_EACH_N (const struct catalog_ids, scanned, v->catalog->kinds, CATALOG_KINDS) {
-		const struct catalog_entry *entries = scanned->entries.items;
 		struct str kind = str_from_c(scanned->kind);
 
 		if (v->snapshot->loaded && !str_eq_c(kind, "campaign"))
 			continue;
-		FOR_EACH_N (const struct catalog_entry, one, entries, scanned->entries.count)
+		FOR_EACH_IN_MAP (const struct catalog_entry, one, scanned->entries)
 			add_if_matching(v, (struct snapshot_scope){ kind, one->id, one->name },
 			                hits);
 	}

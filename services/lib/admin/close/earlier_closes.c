@@ -24,15 +24,13 @@ static void on_repriced(void *self, const struct preview_posting *posting)
 
 static void report_windows(struct closing *c, const struct id_map *by_payee, struct str since)
 {
-	const struct id_sum *payees = by_payee->items;
-
-	for (unsigned i = 0; i < by_payee->count; i++)
-		if (payees[i].amount_minor)
-			ADD_ISSUE(c, CLOSE_NOT_RECALCULATED, payees[i].id, payees[i].amount_minor,
+	FOR_EACH_IN_MAP (const struct id_sum, payee, *by_payee)
+		if (payee->amount_minor)
+			ADD_ISSUE(c, CLOSE_NOT_RECALCULATED, payee->id, payee->amount_minor,
 			          "is not posted for %s, whose targets or employment changed after "
 			          "a close: to preview the differences, run tallyctl recalculate "
 			          "--since %.*s-01 --closed-windows",
-			          closing_label(c, STR("payee"), payees[i].id), STR_ARG(since));
+			          closing_label(c, STR("payee"), payee->id), STR_ARG(since));
 }
 
 static struct rc check_windows(struct closing *c)

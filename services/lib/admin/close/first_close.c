@@ -125,14 +125,13 @@ static struct rc add_month_awards(struct first_close *f, int32_t first_day)
 static struct rc add_skipped_awards(struct first_close *f)
 {
 	const struct closing *c = f->closing;
-	const struct id_sum *months = f->skipped_by_month.items;
 	int32_t from = period_first_day(PERIOD_MONTH, c->first_day - 365), day;
 	bool started = false;
 
 	if (!c->snapshot->participants.contests.count && !c->snapshot->participants.has_pool)
 		return OK;
-	for (unsigned i = 0; i < f->skipped_by_month.count; i++)
-		if (month_parse(months[i].id, &day) && day < from)
+	FOR_EACH_IN_MAP (const struct id_sum, month, f->skipped_by_month)
+		if (month_parse(month->id, &day) && day < from)
 			from = day;
 	for (day = from; day < c->first_day; day = period_end(PERIOD_MONTH, day)) {
 		struct query q = session_query(c->session);

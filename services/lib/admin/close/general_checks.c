@@ -276,12 +276,11 @@ static struct rc check_rules(struct closing *c, struct query *q)
 	struct id_map needed =
 		used_fields_of_payees(ref, &credited, c->month_start_ms, c->month_end_ms, q->arena);
 	struct aggregates month = query_aggregates(q, STR("company"), STR("all"), c->month);
-	const struct used_field *all = fields.items;
 
 	TRY(query_run(q));
-	for (unsigned i = 0; i < fields.count; i++) {
+	FOR_EACH_IN_MAP (const struct used_field, field, fields) {
 		const struct used_field *used =
-			all[i].finds_payee ? &all[i] : id_map_find(&needed, all[i].field);
+			field->finds_payee ? field : id_map_find(&needed, field->field);
 
 		if (used && is_absent(c, used->field, month) && !is_reported(c, used))
 			ADD_ISSUE(c, CLOSE_INAPPLICABLE_RULE, used->field, 0,
@@ -294,13 +293,11 @@ static struct rc check_rules(struct closing *c, struct query *q)
 
 static void check_contests(struct closing *c)
 {
-	const struct str *ids = c->preview.approximate_contests.items;
-
-	for (unsigned i = 0; i < c->preview.approximate_contests.count; i++)
-		ADD_ISSUE(c, CLOSE_INAPPLICABLE_RULE, ids[i], 0,
+	FOR_EACH_IN_MAP (const struct str, id, c->preview.approximate_contests)
+		ADD_ISSUE(c, CLOSE_INAPPLICABLE_RULE, *id, 0,
 		          "contest %.*s has an incomplete recount, because some records are "
 		          "missing: finish any upgrade, or check the winners",
-		          STR_ARG(ids[i]));
+		          STR_ARG(*id));
 }
 
 struct rc closing_check_results(struct closing *c)

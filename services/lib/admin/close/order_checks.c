@@ -340,64 +340,57 @@ static void check_order(void *self, const struct recalculated_order *examined)
 
 static void report_outdated(const struct order_checks *k)
 {
-	const struct id_sum *payees = k->outdated_by_payee.items;
 	struct closing *c = k->closing;
 	const struct zone *zone = reference_zone(&c->snapshot->reference, k->first_outdated_ms);
 	char since[10];
 
 	date_format(zone_day(zone, k->first_outdated_ms), since);
-	for (unsigned i = 0; i < k->outdated_by_payee.count; i++)
-		if (payees[i].amount_minor)
+	FOR_EACH_IN_MAP (const struct id_sum, payee, k->outdated_by_payee)
+		if (payee->amount_minor)
 			ADD_ISSUE(
-				c, CLOSE_NOT_RECALCULATED, payees[i].id, payees[i].amount_minor,
+				c, CLOSE_NOT_RECALCULATED, payee->id, payee->amount_minor,
 				"is not posted for %s, because orders use outdated terms or rules: "
 				"to preview the differences, including any for closed months, "
 				"run tallyctl recalculate --since %.10s%s",
-				closing_label(c, STR("payee"), payees[i].id), since,
+				closing_label(c, STR("payee"), payee->id), since,
 				k->outdated_managers ? " --units" : "");
 }
 
 static void report_overpayment_notes(const struct order_checks *k)
 {
-	const struct overpayment_note *notes = k->overpayment_notes.items;
-
-	for (unsigned i = 0; i < k->overpayment_notes.count; i++)
-		if (notes[i].note_id.ptr && notes[i].order_id.ptr)
-			ADD_ISSUE(k->closing, CLOSE_DOUBTFUL_CREDIT, notes[i].note_id,
-			          notes[i].amount_minor,
+	FOR_EACH_IN_MAP (const struct overpayment_note, note, k->overpayment_notes)
+		if (note->note_id.ptr && note->order_id.ptr)
+			ADD_ISSUE(k->closing, CLOSE_DOUBTFUL_CREDIT, note->note_id,
+			          note->amount_minor,
 			          "is deducted by credit note %.*s, which equals the overpayment "
 			          "of order %.*s: void the note if it records that overpayment",
-			          STR_ARG(notes[i].note_id), STR_ARG(notes[i].order_id));
+			          STR_ARG(note->note_id), STR_ARG(note->order_id));
 }
 
 static void report(struct order_checks *k)
 {
-	const struct order_group *payees = k->unsigned_by_payee.items;
-	const struct order_group *ineligible = k->ineligible_by_payee.items;
-	const struct order_group *partners = k->unknown_partners.items;
-	const struct order_group *rates = k->old_rates_by_currency.items;
 	struct closing *c = k->closing;
 
 	report_outdated(k);
 	report_inverted_rates(k);
 	report_overpayment_notes(k);
-	FOR_EACH_N (const struct order_group, group, ineligible, k->ineligible_by_payee.count)
+	FOR_EACH_IN_MAP (const struct order_group, group, k->ineligible_by_payee)
 		ADD_ISSUE(c, CLOSE_INELIGIBLE_SELLER, group->id, group->amount_minor,
 		          "of sales is still credited to %s, who was not employed or had no plan "
 		          "on the dates of these orders: %s",
 		          closing_label(c, STR("payee"), group->id), group_text(k, group));
-	FOR_EACH_N (const struct order_group, payee, payees, k->unsigned_by_payee.count)
+	FOR_EACH_IN_MAP (const struct order_group, payee, k->unsigned_by_payee)
 		if (payee->amount_minor)
 			ADD_ISSUE(c, CLOSE_UNSIGNED_ORDER, payee->id, payee->amount_minor,
 			          "of pay per item is not posted for %s, because these orders have "
 			          "no signed contract: %s",
 			          closing_label(c, STR("payee"), payee->id), group_text(k, payee));
-	FOR_EACH_N (const struct order_group, rate, rates, k->old_rates_by_currency.count)
+	FOR_EACH_IN_MAP (const struct order_group, rate, k->old_rates_by_currency)
 		ADD_ISSUE(c, CLOSE_EXCHANGE_RATE, rate->id, rate->amount_minor,
 		          "was converted from %.*s at a rate that was over a year old, in these "
 		          "orders: %s",
 		          STR_ARG(rate->id), group_text(k, rate));
-	FOR_EACH_N (const struct order_group, partner, partners, k->unknown_partners.count)
+	FOR_EACH_IN_MAP (const struct order_group, partner, k->unknown_partners)
 		ADD_ISSUE(c, CLOSE_UNKNOWN_PARTNER, partner->id, partner->amount_minor,
 		          "of sales earns no partner commission, because partner %.*s is not "
 		          "published: publish the partner and recalculate, or amend these "

@@ -65,24 +65,23 @@ static void note_acceptance(struct id_map *accepted, const struct import_assumed
 struct assumption_set assumption_set_of(const struct reference_snapshot *snapshot,
                                         struct str source, struct arena *arena)
 {
-	const struct import_assumed *records = snapshot->assumptions.items;
 	struct assumption_set set = { .source = source,
 		                      .ignored_columns = ID_MAP(struct str, arena),
 		                      .accepted = ID_MAP(struct str, arena),
 		                      .groups = ID_MAP(struct group, arena),
 		                      .orders = ID_MAP(struct noted_order, arena) };
 
-	for (unsigned i = 0; i < snapshot->assumptions.count; i++) {
+	FOR_EACH_IN_MAP (const struct import_assumed, record, snapshot->assumptions) {
 		const struct item_settlement *settled = open_item_settlement(
-			snapshot, ASSUMPTION_ITEM, records[i].assumption_id, arena);
+			snapshot, ASSUMPTION_ITEM, record->assumption_id, arena);
 
-		if (!str_eq(records[i].source, source))
+		if (!str_eq(record->source, source))
 			continue;
-		set.has_stored |= !settled && !records[i].corrected;
+		set.has_stored |= !settled && !record->corrected;
 		if (settled && settled->is_ignored)
-			id_map_get(&set.ignored_columns, arena_str(arena, records[i].column));
+			id_map_get(&set.ignored_columns, arena_str(arena, record->column));
 		else if (settled)
-			note_acceptance(&set.accepted, &records[i]);
+			note_acceptance(&set.accepted, record);
 	}
 	return set;
 }
@@ -193,10 +192,9 @@ static struct str listing_key(const struct import_assumed_order *order, struct a
 static struct earlier_records find_earlier(const struct set_comparison *c,
                                            const struct group *group)
 {
-	const struct import_assumed *record = c->snapshot->assumptions.items;
 	struct earlier_records found = { .orders = ID_MAP(struct str, c->arena) };
 
-	for (unsigned i = 0; i < c->snapshot->assumptions.count; i++, record++) {
+	FOR_EACH_IN_MAP (const struct import_assumed, record, c->snapshot->assumptions) {
 		if (!str_eq(record->source, c->set->source) || record->corrected ||
 		    group_of(c->set, record) != group)
 			continue;
@@ -243,10 +241,9 @@ static uint64_t list_orders(const struct set_comparison *c, const struct group *
                             const struct earlier_records *earlier, struct import_assumed *record)
 {
 	enum order_aspect aspect = assumption_rules[group->first.kind].aspect;
-	const struct noted_order *order = c->set->orders.items;
 	uint64_t digest = 0;
 
-	for (unsigned i = 0; i < c->set->orders.count; i++, order++) {
+	FOR_EACH_IN_MAP (const struct noted_order, order, c->set->orders) {
 		struct import_assumed_order listed = { .order_id = order->id,
 			                               .amount_minor = order->amount_minor };
 

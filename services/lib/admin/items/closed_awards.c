@@ -42,14 +42,13 @@ bool award_is_settled(const struct reference_snapshot *snapshot, const struct op
                       struct str month, struct bonus award, struct arena *arena)
 {
 	bool (*matches)(struct str, struct str) = award.team_id.ptr ? str_starts : str_eq;
-	const struct item_settlement *settled = snapshot->settlements.items;
 	struct str key = award_key(month, award, arena);
 
 	for (unsigned i = 0; i < open->count; i++)
 		if (matches(open->items[i].key, key))
 			return false;
-	for (unsigned i = 0; i < snapshot->settlements.count; i++)
-		if (matches(settled[i].key, key))
+	FOR_EACH_IN_MAP (const struct item_settlement, settled, snapshot->settlements)
+		if (matches(settled->key, key))
 			return true;
 	return false;
 }
@@ -194,7 +193,6 @@ static struct rc add_item(const struct award_search *s, const struct award *awar
 struct rc compare_awards(struct month_comparison *m)
 {
 	const struct id_map *settlements = &m->search->snapshot->settlements;
-	const struct item_settlement *settled = settlements->items;
 	struct query q = query_on(m->reader.stored.reader, m->scratch);
 	struct award_search s = { m, ID_MAP(struct award, q.arena),
 		                  .incomplete = ID_MAP(struct str, q.arena) };
@@ -202,9 +200,9 @@ struct rc compare_awards(struct month_comparison *m)
 	unsigned decided;
 
 	/* An amount that was settled may no longer be due. */
-	for (unsigned i = 0; i < settlements->count; i++)
-		if (str_eq_c(settled[i].kind, LATE_AWARD) && str_starts(settled[i].key, m->month))
-			id_map_get(&s.awards, settled[i].key);
+	FOR_EACH_IN_MAP (const struct item_settlement, settled, *settlements)
+		if (str_eq_c(settled->kind, LATE_AWARD) && str_starts(settled->key, m->month))
+			id_map_get(&s.awards, settled->key);
 	decided = s.awards.count;
 	if (reference_store_has_awards(m->store))
 		TRY(decide_again(&s, &q));

@@ -57,12 +57,12 @@ static bool replaces_same_draw(struct str a, struct str b)
 
 int64_t draw_dismissed(const struct reference_snapshot *snapshot, const struct open_item *item)
 {
-	const struct item_settlement *all = snapshot->settlements.items;
 	int64_t sum_minor = 0;
 
-	for (unsigned i = 0; i < snapshot->settlements.count; i++)
-		if (str_eq_c(all[i].kind, LATE_DRAW) && replaces_same_draw(all[i].key, item->key))
-			sum_minor += all[i].dismissed_minor;
+	FOR_EACH_IN_MAP (const struct item_settlement, settled, snapshot->settlements)
+		if (str_eq_c(settled->kind, LATE_DRAW) &&
+		    replaces_same_draw(settled->key, item->key))
+			sum_minor += settled->dismissed_minor;
 	return sum_minor;
 }
 

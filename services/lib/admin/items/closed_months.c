@@ -126,26 +126,24 @@ static struct rc read_late_changes(struct month_comparison *m, const struct work
 
 static uint64_t events_digest(const struct month_comparison *m, const struct id_map *changes)
 {
-	const struct late_change *all = changes->items;
 	uint64_t sum = 0;
 	int32_t day;
 
-	for (unsigned i = 0; i < changes->count; i++)
-		if (month_parse(str_of(all[i].id.ptr, m->month.len), &day) && day <= m->first_day &&
-		    day >= m->first_day - YEAR_DAYS)
-			sum += all[i].digest;
+	FOR_EACH_IN_MAP (const struct late_change, change, *changes)
+		if (month_parse(str_of(change->id.ptr, m->month.len), &day) &&
+		    day <= m->first_day && day >= m->first_day - YEAR_DAYS)
+			sum += change->digest;
 	return sum;
 }
 
 static unsigned count_decisions(const struct month_comparison *m, const char *kind)
 {
 	const struct id_map *settlements = &m->search->snapshot->settlements;
-	const struct item_settlement *all = settlements->items;
 	unsigned count = 0;
 
-	for (unsigned i = 0; i < settlements->count; i++)
-		if (str_eq_c(all[i].kind, kind) && str_starts(all[i].key, m->month))
-			count += all[i].count;
+	FOR_EACH_IN_MAP (const struct item_settlement, settled, *settlements)
+		if (str_eq_c(settled->kind, kind) && str_starts(settled->key, m->month))
+			count += settled->count;
 	return count;
 }
 

@@ -16,9 +16,8 @@ static struct str name_of(const struct definition *d)
 static const struct record_table *rows_of(const struct record_table *empty,
                                           const struct definition *d)
 {
-	struct record_table *table = arena_alloc(empty->memory, sizeof(*table));
+	struct record_table *table = ARENA_COPY(empty->memory, *empty);
 
-	*table = *empty;
 	record_table_add(table, d);
 	for (unsigned i = 0; i < table->count; i++)
 		for (unsigned k = 0; k < table->column_count; k++)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/import/history/source_memory.h"
 
+#include "common/base/id_map.h"
 #include "common/base/timestamp.h"
 #include "common/base/uuid.h"
 #include "common/host/connection.h"
@@ -8,7 +9,6 @@
 #include "services/lib/admin/letter.h"
 #include "services/lib/admin/outputs.h"
 #include "services/lib/import/history/order_log.h"
-#include "services/lib/import/model/collections.h"
 #include "services/lib/import/model/record_kind.h"
 
 #define SCRATCH_ARENA_BYTES 65536

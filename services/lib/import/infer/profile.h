@@ -6,7 +6,7 @@
 #ifndef TALLY_IMPORT_PROFILE_H
 #define TALLY_IMPORT_PROFILE_H
 
-#include "services/lib/import/model/collections.h"
+#include "common/base/id_map.h"
 #include "services/lib/import/model/proposal.h"
 #include "services/lib/import/model/request.h"
 #include "services/lib/table/row_source.h"

@@ -4,7 +4,7 @@
 #ifndef TALLY_IMPORT_BRIDGE_H
 #define TALLY_IMPORT_BRIDGE_H
 
-#include "services/lib/import/model/collections.h"
+#include "common/base/id_map.h"
 
 #define BRIDGE_MAX_FILTER_STEPS 32
 #define BRIDGE_MAX_EXAMPLES 5

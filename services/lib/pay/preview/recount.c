@@ -51,10 +51,8 @@ int64_t recount_lost_ppm(const struct recount_search *s, const struct order *ord
 
 bool recount_is_complete(const struct recount_search *s)
 {
-	const struct recounted *entrants = s->entrants.items;
-
-	for (unsigned i = 0; i < s->entrants.count; i++)
-		if (entrants[i].missing || entrants[i].missing_refunds)
+	FOR_EACH_IN_MAP (const struct recounted, entrant, s->entrants)
+		if (entrant->missing || entrant->missing_refunds)
 			return false;
 	return true;
 }
@@ -62,15 +60,14 @@ bool recount_is_complete(const struct recount_search *s)
 struct str_list recount_monthly_keys(const struct recount_search *s, enum key_family family,
                                      int32_t last_day)
 {
-	const struct str *payees = s->payees.items;
 	struct str_list keys = { 0 };
 
 	for (int32_t day = s->first_day; day <= last_day; day = period_end(PERIOD_MONTH, day)) {
 		struct period_name month = period_of(PERIOD_MONTH, day);
 
-		for (unsigned i = 0; i < s->payees.count; i++)
+		FOR_EACH_IN_MAP (const struct str, payee, s->payees)
 			LIST_APPEND(s->arena, keys,
-			            key_name(KEY(family, payees[i], period_str(&month)), s->arena));
+			            key_name(KEY(family, *payee, period_str(&month)), s->arena));
 	}
 	return keys;
 }
@@ -78,11 +75,10 @@ struct str_list recount_monthly_keys(const struct recount_search *s, enum key_fa
 /* The Redis permissions of tallyctl do not allow the commands of payee_orders_read(). */
 struct rc recount_list_orders(const struct recount_search *s, member_fn *each, void *self)
 {
-	const struct str *payees = s->payees.items;
 	struct str_list keys = { 0 };
 
-	for (unsigned i = 0; i < s->payees.count; i++)
-		LIST_APPEND(s->arena, keys, key_with_id(KEY_PAYEE_ORDERS, payees[i], s->arena));
+	FOR_EACH_IN_MAP (const struct str, payee, s->payees)
+		LIST_APPEND(s->arena, keys, key_with_id(KEY_PAYEE_ORDERS, *payee, s->arena));
 	return records_each_member(s->reader, "ZSCAN", &keys, each, self);
 }
 

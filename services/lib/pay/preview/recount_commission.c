@@ -168,16 +168,14 @@ static void ignore_reversed_times(struct posting *postings)
  * unless they cancel out. */
 static void count_remaining(struct recount_search *s, const struct id_map *sources, bool timed)
 {
-	const struct source *all = sources->items;
-
-	for (unsigned i = 0; i < sources->count; i++) {
+	FOR_EACH_IN_MAP (const struct source, source, *sources) {
 		int64_t sum_minor = 0;
 
 		if (timed)
-			ignore_reversed_times(all[i].postings);
-		for (const struct posting *one = all[i].postings; one; one = one->next)
+			ignore_reversed_times(source->postings);
+		for (const struct posting *one = source->postings; one; one = one->next)
 			sum_minor += one->record.value;
-		for (struct posting *one = all[i].postings; one; one = one->next) {
+		for (struct posting *one = source->postings; one; one = one->next) {
 			if (!timed || !sum_minor)
 				one->record.time_ms = 0;
 			recount_add(s, one->record);
@@ -304,16 +302,13 @@ static struct pay_search pay_search_of(struct recount_search *s)
 
 static void add_ids(struct id_map *set, const struct id_map *sources)
 {
-	const struct source *all = sources->items;
-
-	for (unsigned i = 0; i < sources->count; i++)
-		id_map_get(set, all[i].id);
+	FOR_EACH_IN_MAP (const struct source, source, *sources)
+		id_map_get(set, source->id);
 }
 
 struct rc recount_list_pay_sources(const struct recount_search *s, int32_t first_day,
                                    struct pay_sources *out)
 {
-	const struct recounted *entrants = s->entrants.items;
 	struct recount_search wider = *s;
 	struct pay_search p = pay_search_of(&wider);
 
@@ -325,11 +320,9 @@ struct rc recount_list_pay_sources(const struct recount_search *s, int32_t first
 	/* The postings are counted on copies of the entrants, only to see whether they add up. */
 	wider.first_day = s->first_day;
 	wider.entrants = ID_MAP(struct recounted, s->arena);
-	for (unsigned i = 0; i < s->entrants.count; i++)
-		if (str_eq_c(s->contest->entrants, "teams") ||
-		    id_map_find(&s->payees, entrants[i].id))
-			*(struct recounted *)id_map_get(&wider.entrants, entrants[i].id) =
-				entrants[i];
+	FOR_EACH_IN_MAP (const struct recounted, entrant, s->entrants)
+		if (str_eq_c(s->contest->entrants, "teams") || id_map_find(&s->payees, entrant->id))
+			*(struct recounted *)id_map_get(&wider.entrants, entrant->id) = *entrant;
 	count_all_remaining(&p);
 	out->incomplete = !recount_is_complete(&wider);
 	return OK;

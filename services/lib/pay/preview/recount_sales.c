@@ -67,16 +67,15 @@ static void add_candidate(void *self, struct str key, struct str id, struct str 
 static struct str_list take_within(const struct recount_search *s, const struct id_map *candidates,
                                    int32_t days)
 {
-	struct candidate *all = candidates->items;
 	struct str_list ids = { 0 };
 
-	for (unsigned i = 0; i < candidates->count; i++) {
-		int32_t day = business_day(s->reference, all[i].created_ms);
+	FOR_EACH_IN_MAP (struct candidate, candidate, *candidates) {
+		int32_t day = business_day(s->reference, candidate->created_ms);
 
-		if (all[i].read || day < s->first_day - days || day > s->last_day + days)
+		if (candidate->read || day < s->first_day - days || day > s->last_day + days)
 			continue;
-		all[i].read = true;
-		LIST_APPEND(s->arena, ids, all[i].order_id);
+		candidate->read = true;
+		LIST_APPEND(s->arena, ids, candidate->order_id);
 	}
 	return ids;
 }
