@@ -282,3 +282,15 @@ size_t date_format(int32_t days, char out[10])
 	memcpy(out, kept[at].text, sizeof(kept[at].text));
 	return sizeof(kept[at].text);
 }
+
+const char *timestamp_to_c(int64_t ms, char out[25])
+{
+	out[timestamp_format(ms, out)] = '\0';
+	return out;
+}
+
+const char *date_to_c(int32_t days, char out[11])
+{
+	out[date_format(days, out)] = '\0';
+	return out;
+}

@@ -39,4 +39,10 @@ size_t timestamp_format(int64_t ms, char out[24]);
 bool date_parse(struct str text, int32_t *days);
 size_t date_format(int32_t days, char out[10]);
 
+/* These macros return a C string that lasts until the end of the enclosing block. */
+#define TIMESTAMP_TEXT(ms) timestamp_to_c((ms), (char[25]){ 0 })
+#define DATE_TEXT(days) date_to_c((days), (char[11]){ 0 })
+const char *timestamp_to_c(int64_t ms, char out[25]);
+const char *date_to_c(int32_t days, char out[11]);
+
 #endif

@@ -76,9 +76,8 @@ static void put_lines(struct buf *out, const char *label, struct str text)
 static void print_entry(const struct audit_entry *entry, struct buf *out)
 {
 	const struct operation_recorded *operation = &entry->operation;
-	char time[24];
 
-	buf_put(out, str_of(time, timestamp_format(entry->time_ms, time)));
+	buf_put(out, str_from_c(TIMESTAMP_TEXT(entry->time_ms)));
 	buf_printf(out, "  %.*s  %.*s  ", STR_ARG(operation->action), STR_ARG(operation->status));
 	visible_put(out, operation->actor, VISIBLE_LINE);
 	buf_printf(out, " (%.*s)\n", STR_ARG(operation->authentication));

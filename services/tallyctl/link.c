@@ -194,10 +194,9 @@ static struct rc run_revoke(struct invocation *invocation)
 static void print(struct invocation *invocation, const struct web_pass *pass, struct str name,
                   struct str url, struct str link_id)
 {
-	char until[32];
+	const char *until = TIMESTAMP_TEXT(pass->until_s * MS_PER_SECOND);
 	struct json j;
 
-	until[timestamp_format(pass->until_s * MS_PER_SECOND, until)] = '\0';
 	if (!invocation->json) {
 		buf_put(invocation->out, url);
 		buf_put_char(invocation->out, '\n');

@@ -518,7 +518,7 @@ static enum date_fault read_day(const struct value_reading *v, struct str text, 
 static json_t *read_date(const struct value_reading *v, const struct field *field,
                          const struct sheet_cell *cell)
 {
-	char date[10], buffer[NUMBER_BYTES];
+	char buffer[NUMBER_BYTES];
 	struct str text = sheet_narrow(cell->text, buffer, sizeof(buffer));
 	int64_t at_ms;
 	int32_t day = 0;
@@ -537,8 +537,7 @@ static json_t *read_date(const struct value_reading *v, const struct field *fiel
 		                    "--dates day-first or month-first");
 	case DATE_SHORT_YEAR: return report_error(v, cell, "write the year with four digits");
 	}
-	date_format(day, date);
-	return json_stringn(date, sizeof(date));
+	return json_string(DATE_TEXT(day));
 }
 
 bool table_is_fund_heading(const char *heading)

@@ -89,7 +89,6 @@ static bool put_date(const struct workbook *w, struct decimal number, struct buf
 {
 	int64_t billionths, seconds;
 	int32_t days;
-	char date[10];
 
 	decimal_round(&number, 14);
 	if (!decimal_to_i64(number, 9, &billionths) || billionths / BILLION < 61 ||
@@ -98,8 +97,7 @@ static bool put_date(const struct workbook *w, struct decimal number, struct buf
 		return false;
 	days = (int32_t)(billionths / BILLION) - DAYS_TO_1970 + (w->from_1904 ? DAYS_TO_1904 : 0);
 	seconds = (billionths % BILLION * DAY_SECONDS + BILLION / 2) / BILLION;
-	date_format(days + (int32_t)(seconds / DAY_SECONDS), date);
-	buf_put(out, str_of(date, sizeof(date)));
+	buf_put(out, str_from_c(DATE_TEXT(days + (int32_t)(seconds / DAY_SECONDS))));
 	seconds %= DAY_SECONDS;
 	if (seconds || w->style.shows == SHOWS_DATE_AND_TIME)
 		buf_printf(out, " %02d:%02d:%02d", (int)(seconds / 3600), (int)(seconds / 60 % 60),

@@ -14,14 +14,12 @@ static void print_result(const struct invocation *invocation, const struct ackno
 	const char *action = item->silence ? "silenced" : "acknowledged";
 	struct buf *out = invocation->out;
 	struct json j = json_to(out);
-	char until[24];
 
 	if (!invocation->json) {
 		buf_printf(out, "%.*s %s %s", STR_ARG(item->alert_key), sent ? "is" : "would be",
 		           action);
 		if (item->silence)
-			buf_printf(out, " until %.*s", (int)timestamp_format(item->until_ms, until),
-			           until);
+			buf_printf(out, " until %s", TIMESTAMP_TEXT(item->until_ms));
 		buf_put_char(out, '\n');
 		return;
 	}

@@ -99,18 +99,15 @@ static struct rc read_alerts(struct listing *l, bool all)
 
 static void put_time(struct buf *out, const char *label, bool present, int64_t at_ms)
 {
-	char text[24];
-
 	if (present)
-		buf_printf(out, "%s%.*s", label, (int)timestamp_format(at_ms, text), text);
+		buf_printf(out, "%s%s", label, TIMESTAMP_TEXT(at_ms));
 }
 
 static void put_line(const struct alert *a, int64_t now_ms, struct buf *out)
 {
-	char starts[24] = "-";
-	int len = a->has_starts_ms ? (int)timestamp_format(a->starts_ms, starts) : 1;
+	const char *starts = a->has_starts_ms ? TIMESTAMP_TEXT(a->starts_ms) : "-";
 
-	buf_printf(out, "%-24.*s  %-8.*s  %-12.*s  ", len, starts, STR_ARG(a->severity),
+	buf_printf(out, "%-24s  %-8.*s  %-12.*s  ", starts, STR_ARG(a->severity),
 	           STR_ARG(a->status));
 	visible_put(out, a->alert_key, VISIBLE_LINE);
 	if (a->level.ptr && !a->has_ends_ms && !str_eq(a->level, a->severity))

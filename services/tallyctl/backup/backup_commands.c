@@ -38,16 +38,15 @@ static void report(const struct context *c, const char *status)
 	const struct repository *r = &c->repository;
 	struct json j = json_to(c->invocation->out);
 	int64_t added = 0;
-	char time[24];
 
 	for (size_t i = 0; i < r->manifest.file_count; i++)
 		added += r->manifest.files[i].records;
 	if (!c->invocation->json) {
-		timestamp_format(r->manifest.time_ms, time);
 		buf_printf(j.out,
 		           "backup %" PRId64 " of %.24s %s: %" PRId64 " records (%" PRId64
 		           " added by this backup), %" PRId64 " bytes\n",
-		           r->manifest.number, time, status, r->records, added, r->bytes);
+		           r->manifest.number, TIMESTAMP_TEXT(r->manifest.time_ms), status,
+		           r->records, added, r->bytes);
 		return;
 	}
 	json_open(&j, '{');

@@ -30,10 +30,8 @@ void catalog_put_text(const struct repository *r, struct buf *out)
 	           "RECORDS ADDED", "BYTES ADDED");
 	FOR_EACH_N (const struct catalog_entry, entry, r->catalog, r->catalog_count) {
 		struct manifest_file sum = sum_files(entry);
-		char time[24] = "unknown";
+		const char *time = entry->readable ? TIMESTAMP_TEXT(entry->time_ms) : "unknown";
 
-		if (entry->readable)
-			timestamp_format(entry->time_ms, time);
 		buf_printf(out,
 		           "%8" PRId64 "  %-24.24s %8" PRId64 " %14" PRId64 " %14" PRId64 "  %s\n",
 		           entry->number, time, entry->series, sum.records, sum.bytes,

@@ -37,10 +37,7 @@ static struct rc read_id(const struct request_command *r, const char *flag, stru
 
 static struct str new_id(struct arena *arena)
 {
-	char now[24];
-
-	return arena_printf(arena, "%.*s-%d", (int)timestamp_format(letter_now_ms(), now), now,
-	                    (int)getpid());
+	return arena_printf(arena, "%s-%d", TIMESTAMP_TEXT(letter_now_ms()), (int)getpid());
 }
 
 static struct rc read_terms(struct request_command *r)
@@ -143,10 +140,8 @@ static void put_row(const struct request_command *r, const struct recipient *rec
                     struct workbook *w)
 {
 	bool allowed = recipient->answer == ANSWER_ALLOWED;
-	char time[24];
-	struct str until = recipient->until_ms
-	                           ? str_of(time, timestamp_format(recipient->until_ms, time))
-	                           : STR("");
+	struct str until =
+		recipient->until_ms ? str_from_c(TIMESTAMP_TEXT(recipient->until_ms)) : STR("");
 	const struct str cells[COLUMN_COUNT] = {
 		recipient->listed_as,
 		recipient_contact(recipient),

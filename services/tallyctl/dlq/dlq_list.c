@@ -12,14 +12,11 @@
 
 static void row_text(const char *name, const struct dlq_counts *counts, struct buf *out)
 {
-	char first[24], last[24];
-
 	buf_printf(out,
 	           "  %-20s %8" PRId64 " %9" PRId64 " %9" PRId64 " %12" PRId64 " %6" PRId64
-	           "  %.*s  %.*s\n",
+	           "  %s  %s\n",
 	           name, counts->open, counts->corrected, counts->redriven, counts->quarantined,
-	           counts->cut, (int)timestamp_format(counts->first_ms, first), first,
-	           (int)timestamp_format(counts->last_ms, last), last);
+	           counts->cut, TIMESTAMP_TEXT(counts->first_ms), TIMESTAMP_TEXT(counts->last_ms));
 }
 
 static void listing_text(const struct dlq_topic_summary *topic, struct buf *out)

@@ -109,11 +109,9 @@ static void text(void *out, const struct dlq_record *record)
 {
 	struct showing *s = &(struct showing){ out, record->scratch };
 	const struct dead_letter *letter = record->letter;
-	char when[24];
 
-	buf_printf(out, "%s/%" PRId32 "/%" PRId64 "  %.*s  %s\n", record->topic, record->partition,
-	           letter->offset, (int)timestamp_format(letter->time_ms, when), when,
-	           state_of(record->entry));
+	buf_printf(out, "%s/%" PRId32 "/%" PRId64 "  %s  %s\n", record->topic, record->partition,
+	           letter->offset, TIMESTAMP_TEXT(letter->time_ms), state_of(record->entry));
 	if (letter->topic.ptr)
 		refusal_text(s, letter);
 	else

@@ -8,10 +8,7 @@
 
 void import_print_run(const struct import_run *run, struct buf *out)
 {
-	char time[sizeof("2026-01-31T00:00:00.000Z")];
-
-	buf_put(out, str_of(time, timestamp_format(run->started_ms, time)));
-	buf_put_lit(out, "  ");
+	buf_printf(out, "%s  ", TIMESTAMP_TEXT(run->started_ms));
 	visible_put(out, run->file, VISIBLE_LINE);
 	buf_put(out, run->source.len ? STR("  source: ") : STR(""));
 	visible_put(out, run->source, VISIBLE_LINE);

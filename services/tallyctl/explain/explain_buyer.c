@@ -17,9 +17,7 @@ static void put_scope(struct buf *out, const char *kind, struct str id)
 
 static void purchase_text(const struct buyer_purchase *purchase, bool first, struct buf *out)
 {
-	char date[10];
-
-	buf_printf(out, "  %.*s  %s  %.*s", (int)date_format(purchase->day, date), date,
+	buf_printf(out, "  %s  %s  %.*s", DATE_TEXT(purchase->day),
 	           first ? "new customer" : "repeat order", STR_ARG(purchase->order_id));
 	put_scope(out, "channel", purchase->channel_id);
 	put_scope(out, "partner", purchase->partner_id);

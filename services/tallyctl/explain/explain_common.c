@@ -21,9 +21,8 @@ struct str time_text(const struct locality *here, struct arena *arena, int64_t a
 {
 	int64_t offset_ms = zone_offset_ms(here->zone, at_ms);
 	int64_t minutes = (offset_ms < 0 ? -offset_ms : offset_ms) / MS_PER_MINUTE;
-	char text[24];
+	const char *text = TIMESTAMP_TEXT(at_ms + offset_ms);
 
-	timestamp_format(at_ms + offset_ms, text);
 	if (!offset_ms)
 		return arena_printf(arena, "%.10s %.8s UTC", text, text + 11);
 	return arena_printf(arena, "%.10s %.8s %c%02" PRId64 ":%02" PRId64, text, text + 11,

@@ -304,14 +304,12 @@ static struct str next_candidate(const struct summing *s, const struct row *r, s
 static void sales_text(const struct summing *s, const union amounts *held)
 {
 	struct buf *out = s->explain->invocation->out;
-	char day[10];
 
 	buf_printf(out, "%.*s holds, in %.*s:\n", STR_ARG(s->key), STR_ARG(s->currency));
 	figures_text(s, held);
 	buf_printf(out, "the sum of %u days in %" PRIu64 " rows:\n", s->day_count, s->row_count);
 	for (unsigned i = 0; i < s->day_count && i < (uint64_t)s->explain->most; i++) {
-		date_format(s->days[i].day, day);
-		buf_printf(out, "  %.10s", day);
+		buf_printf(out, "  %.10s", DATE_TEXT(s->days[i].day));
 		figures_text(s, &s->days[i].amounts);
 	}
 	buf_put_lit(out, "first rows (each adds up a batch; a candidate is the last offset of that "
@@ -345,7 +343,6 @@ static void sources_json(const struct summing *s, const struct row *r, struct js
 static void sales_json(const struct summing *s, const union amounts *held)
 {
 	struct json j = json_begin(s->explain->invocation->out);
-	char day[10];
 
 	json_put_text(&j, "kind", "figures");
 	json_put_str(&j, "key", s->key);
@@ -355,7 +352,7 @@ static void sales_json(const struct summing *s, const union amounts *held)
 	json_put_open(&j, "days", '[');
 	for (unsigned i = 0; i < s->day_count; i++) {
 		json_open(&j, '{');
-		json_put_str(&j, "day", str_of(day, date_format(s->days[i].day, day)));
+		json_put_text(&j, "day", DATE_TEXT(s->days[i].day));
 		figures_json(s, "figures", &s->days[i].amounts, &j);
 		json_close(&j, '}');
 	}

@@ -354,18 +354,16 @@ static void make(struct gen *g, const struct setting *s)
 static struct rc check_times(const struct setting *s, int64_t last_at_ms)
 {
 	int64_t last_ms = instant_of(s, last_at_ms), back_ms = 0;
-	char last[24], latest[24];
 
 	while (!is_taken(last_ms - back_ms))
 		back_ms += MS_PER_DAY;
 	if (back_ms == 0)
 		return OK;
-	timestamp_format(last_ms, last);
-	timestamp_format(s->first_day * MS_PER_DAY - back_ms, latest);
 	return rc_fail(RC_USAGE,
 	               "the last events would be dated %.10s, and workers refuse events from the "
 	               "future: use fewer --days, or --from %.10s or earlier",
-	               last, latest);
+	               TIMESTAMP_TEXT(last_ms),
+	               TIMESTAMP_TEXT(s->first_day * MS_PER_DAY - back_ms));
 }
 
 struct rc command_gen(struct invocation *invocation)

@@ -213,10 +213,7 @@ static void put_partners(const struct gen_company *c, struct buf *out)
 
 static void put_date(const struct gen_company *c, const char *name, unsigned day, struct buf *out)
 {
-	char text[10];
-
-	date_format(c->books->first_day + (int32_t)day, text);
-	buf_printf(out, ", \"%s\": \"%.*s\"", name, 10, text);
+	buf_printf(out, ", \"%s\": \"%s\"", name, DATE_TEXT(c->books->first_day + (int32_t)day));
 }
 
 static void put_unit(const struct gen_company *c, const char *kind, const struct gen_item *unit,

@@ -40,10 +40,8 @@ static void put_rota(const struct gen_company *c, const char *id, unsigned first
 static void put_target(const struct gen_company *c, const char *measure, int64_t monthly,
                        struct buf *out)
 {
-	char date[10];
-
-	date_format(c->books->first_day, date);
-	buf_printf(out, "{\"measure\": \"%s\", \"year\": %.4s, \"months\": [", measure, date);
+	buf_printf(out, "{\"measure\": \"%s\", \"year\": %.4s, \"months\": [", measure,
+	           DATE_TEXT(c->books->first_day));
 	for (unsigned month = 0; month < 12; month++)
 		buf_printf(out, "%s%" PRId64, month ? ", " : "", monthly);
 	buf_put_lit(out, "]}");

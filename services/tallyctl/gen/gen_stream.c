@@ -38,15 +38,11 @@ const char *gen_stream_id(struct gen_stream *s)
 static struct str time_text(struct gen_stream *s, int64_t at_ms, bool gateway)
 {
 	int64_t first_ms = s->books->first_day * MS_PER_DAY, wall_ms = first_ms + at_ms;
-	char text[24];
 
-	if (gateway) {
-		timestamp_format(wall_ms - GEN_HOURS_AHEAD * MS_PER_HOUR, text);
-		return arena_str(&s->scratch, str_of(text, sizeof(text)));
-	}
-	timestamp_format(wall_ms, text);
-	return arena_printf(&s->scratch, "%.*s+%02d:00", (int)sizeof(text) - 1, text,
-	                    GEN_HOURS_AHEAD);
+	if (gateway)
+		return arena_printf(&s->scratch, "%s",
+		                    TIMESTAMP_TEXT(wall_ms - GEN_HOURS_AHEAD * MS_PER_HOUR));
+	return arena_printf(&s->scratch, "%.23s+%02d:00", TIMESTAMP_TEXT(wall_ms), GEN_HOURS_AHEAD);
 }
 
 struct str gen_event(struct gen_stream *s, const char *type, const char *order_id, int64_t at_ms,

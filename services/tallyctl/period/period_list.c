@@ -12,14 +12,12 @@
 
 static void print_text(const struct reference_snapshot *snapshot, struct buf *out)
 {
-	char at[24];
-
 	for (unsigned i = snapshot->closed_count; i-- > 0;) {
 		const struct month_closure *month = &snapshot->closed[i];
 		struct period_name name = period_of(PERIOD_MONTH, month->first_day);
 
-		buf_printf(out, "%.*s  closed %.*s", STR_ARG(period_str(&name)),
-		           (int)timestamp_format(month->at_ms, at), at);
+		buf_printf(out, "%.*s  closed %s", STR_ARG(period_str(&name)),
+		           TIMESTAMP_TEXT(month->at_ms));
 		if (month->statements < 0)
 			buf_put_lit(out, ", statements are missing: run period close again\n");
 		else

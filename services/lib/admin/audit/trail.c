@@ -219,13 +219,11 @@ struct rc audit_trail_export(const struct audit_trail *trail, bool xlsx, struct 
 	table_writer_begin(&writer, xlsx);
 	for (unsigned i = trail->count; i-- > 0;) {
 		const struct audit_entry *entry = &trail->entries[i];
-		char time[24];
 
 		if (xlsx)
 			table_writer_number(&writer, WORKBOOK_TIME, entry->time_ms);
 		else
-			table_writer_text(&writer,
-			                  str_of(time, timestamp_format(entry->time_ms, time)));
+			table_writer_text(&writer, str_from_c(TIMESTAMP_TEXT(entry->time_ms)));
 		for (size_t c = 0; c < COLUMNS; c++)
 			table_writer_text(&writer, cell(entry, c));
 		table_writer_number(&writer, WORKBOOK_INTEGER, entry->offset);

@@ -342,9 +342,7 @@ static void report_outdated(const struct order_checks *k)
 {
 	struct closing *c = k->closing;
 	const struct zone *zone = reference_zone(&c->snapshot->reference, k->first_outdated_ms);
-	char since[10];
 
-	date_format(zone_day(zone, k->first_outdated_ms), since);
 	FOR_EACH_IN_MAP (const struct id_sum, payee, k->outdated_by_payee)
 		if (payee->amount_minor)
 			ADD_ISSUE(
@@ -352,7 +350,8 @@ static void report_outdated(const struct order_checks *k)
 				"is not posted for %s, because orders use outdated terms or rules: "
 				"to preview the differences, including any for closed months, "
 				"run tallyctl recalculate --since %.10s%s",
-				closing_label(c, STR("payee"), payee->id), since,
+				closing_label(c, STR("payee"), payee->id),
+				DATE_TEXT(zone_day(zone, k->first_outdated_ms)),
 				k->outdated_managers ? " --units" : "");
 }
 

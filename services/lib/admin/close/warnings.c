@@ -41,7 +41,6 @@ static void check_draw(struct closing *c, const struct reference *ref, struct st
 	const struct zone *zone = reference_zone(ref, INT64_MAX);
 	int64_t settled_minor = pay ? GROSS_MINOR(pay) : 0;
 	struct pay_terms terms;
-	char date[10];
 
 	if (c->first_day < reference_payable_day(ref) ||
 	    statement_draw(ref, payee_id, c->first_day))
@@ -52,13 +51,12 @@ static void check_draw(struct closing *c, const struct reference *ref, struct st
 
 		if (!draw || reference_terms(ref, payee_id, at_ms, &terms) == REASON_PAYEE_UNKNOWN)
 			continue;
-		date_format(day, date);
 		if (draw->amount_minor > settled_minor)
 			ADD_ISSUE(c, CLOSE_LAPSED_DRAW, payee_id,
 			          draw->amount_minor - settled_minor,
 			          "not paid to %s: the draw last applied on %.10s, before the end "
 			          "of the month",
-			          closing_label(c, STR("payee"), payee_id), date);
+			          closing_label(c, STR("payee"), payee_id), DATE_TEXT(day));
 		return;
 	}
 }

@@ -10,8 +10,6 @@
 #include "services/lib/admin/dlq/dead_letter.h"
 #include "services/lib/query/keys.h"
 
-#define DATE_BYTES 10
-
 /* ---- rejected events ------------------------------------------------------------------ */
 
 struct matcher {
@@ -89,7 +87,6 @@ static struct rc find_rejected(struct session *session, const struct event_route
 static struct str describe_wait(const struct sent_event *sent, const struct held *held,
                                 bool created, struct arena *arena)
 {
-	char until[24];
 	struct str dependency;
 
 	if (!created)
@@ -99,9 +96,8 @@ static struct str describe_wait(const struct sent_event *sent, const struct held
 		dependency = message_printf(arena, "payment %.*s", STR_ARG(held->payment_id));
 	else
 		dependency = STR("an earlier event");
-	timestamp_format(held_gives_up_ms(held), until);
-	return message_printf(arena, "waits for %.*s, until %.*s", STR_ARG(dependency), DATE_BYTES,
-	                      until);
+	return message_printf(arena, "waits for %.*s, until %.10s", STR_ARG(dependency),
+	                      TIMESTAMP_TEXT(held_gives_up_ms(held)));
 }
 
 static void match_held(struct sent_event *sent, const struct held_list *list, bool created,

@@ -232,8 +232,6 @@ static struct str describe_damage(const struct check *c, struct sequence_damage 
 
 static struct str describe_limitation(const struct check *c, int64_t since_ms, int64_t horizon_ms)
 {
-	char time[24];
-
 	if (c->denied)
 		return message_printf(
 			c->session->memory,
@@ -241,11 +239,10 @@ static struct str describe_limitation(const struct check *c, int64_t since_ms, i
 			c->denied);
 	if (horizon_ms <= MAX(since_ms, 0))
 		return STR("");
-	timestamp_format(horizon_ms, time);
 	return message_printf(
 		c->session->memory,
 		"outputs before %.19sZ were not fully checked; tallyctl verify checks all history",
-		time);
+		TIMESTAMP_TEXT(horizon_ms));
 }
 
 static void evaluate(struct check *c, int64_t since_ms, struct integrity_result *out)

@@ -583,20 +583,17 @@ static void plan_conflict(const struct definition *a, const struct definition *b
                           const struct plan_defined_row *row, int64_t at_ms, struct findings *f)
 {
 	int64_t end_ms = a->to_ms < b->to_ms ? a->to_ms : b->to_ms;
-	char since[24], until[24];
-	struct str when = STR("always");
+	struct str when = str_from_c(at_ms == SINCE_EVER ? "always" : TIMESTAMP_TEXT(at_ms));
 
-	if (at_ms != SINCE_EVER)
-		when = str_of(since, timestamp_format(at_ms, since));
 	if (end_ms != UNTIL_REPLACED) {
 		findings_error(
 			f, str_eq(a->where, STR("published")) ? b->where : a->where,
 			"plans %.*s and %.*s both apply to level %" PRId64
-			"%s%.*s from %.*s until %.*s; plans must not overlap: start the second "
+			"%s%.*s from %.*s until %s; plans must not overlap: start the second "
 			"plan at that time (valid_from), or keep the row in only one plan",
 			STR_ARG(a->id), STR_ARG(b->id), row->level,
 			row->rating.ptr ? ", rating " : "", STR_ARG(row->rating), STR_ARG(when),
-			(int)timestamp_format(end_ms, until), until);
+			TIMESTAMP_TEXT(end_ms));
 		return;
 	}
 	findings_error(f, str_eq(a->where, STR("published")) ? b->where : a->where,
@@ -711,14 +708,13 @@ static void warn_of_past(const struct catalog *catalog, const struct document *d
                          int64_t now_ms, struct findings *f)
 {
 	struct past past = find_past(catalog, document, now_ms, PAST_FROZEN);
-	char then[128], since[24] = "";
-	int length = 0;
+	bool dated = past.since_ms != SINCE_EVER;
+	char then[128];
 
-	if (past.since_ms != SINCE_EVER)
-		length = (int)zone_history_when(&document->zones, past.since_ms, since);
 	message_format(then, sizeof(then),
-	               "existing orders keep their frozen values until tallyctl recalculate%s%.*s",
-	               length ? " --since " : "", length, since);
+	               "existing orders keep their frozen values until tallyctl recalculate%s%s",
+	               dated ? " --since " : "",
+	               dated ? WHEN_TEXT(&document->zones, past.since_ms) : "");
 	say_past(&past, then, f);
 	past = find_past(catalog, document, now_ms, PAST_REPRICED);
 	say_past(&past,
@@ -779,7 +775,6 @@ static void warn_of_planned_ends(const struct catalog *catalog, const struct doc
 	const struct definition *first = NULL;
 	int64_t end_ms = 0;
 	unsigned count = 0;
-	char when[24];
 
 	for (unsigned i = 0; i < document->count; i++) {
 		const struct definition *d = &document->definitions[i];
@@ -803,11 +798,11 @@ static void warn_of_planned_ends(const struct catalog *catalog, const struct doc
 	}
 	if (first)
 		findings_warning(f, first->where,
-		                 "%s %.*s still ends, at the beginning of %.*s%s: an empty "
+		                 "%s %.*s still ends, at the beginning of %s%s: an empty "
 		                 "last_day does not remove an end date; to remove it, publish the "
 		                 "record with that date as valid_from",
 		                 first->kind->word, STR_ARG(first->id),
-		                 (int)zone_history_when(&document->zones, end_ms, when), when,
+		                 WHEN_TEXT(&document->zones, end_ms),
 		                 count > 1 ? ", like other records in these files" : "");
 }
 
@@ -817,7 +812,6 @@ static void warn_of_since_ever(const struct catalog *catalog, const struct docum
 {
 	const struct definition *first = NULL, *holds = NULL;
 	unsigned count = 0;
-	char when[24];
 
 	for (unsigned i = 0; i < document->count; i++) {
 		const struct definition *d = &document->definitions[i];
@@ -835,11 +829,10 @@ static void warn_of_since_ever(const struct catalog *catalog, const struct docum
 	if (first)
 		findings_warning(f, first->where,
 		                 "%s %.*s: without a valid_from, this record applies only before "
-		                 "%.*s; the later record is unchanged%s. To change the later "
+		                 "%s; the later record is unchanged%s. To change the later "
 		                 "record, use its valid_from",
 		                 first->kind->word, STR_ARG(first->id),
-		                 (int)zone_history_when(&document->zones, holds->from_ms, when),
-		                 when,
+		                 WHEN_TEXT(&document->zones, holds->from_ms),
 		                 count > 1 ? ", as are those of other IDs in these files" : "");
 }
 
@@ -847,7 +840,6 @@ static void warn_of_since_ever(const struct catalog *catalog, const struct docum
 static void warn_of_ends(const struct document *document, struct findings *f)
 {
 	const struct definition *first = NULL;
-	char date[10];
 	int32_t day;
 	unsigned count = 0;
 
@@ -858,9 +850,8 @@ static void warn_of_ends(const struct document *document, struct findings *f)
 		}
 	if (!first || !date_parse(first->ends, &day))
 		return;
-	date_format(day - 1, date);
 	findings_warning(f, first->where, "valid_to %.*s: in force until the end of %.10s%s",
-	                 STR_ARG(first->ends), date,
+	                 STR_ARG(first->ends), DATE_TEXT(day - 1),
 	                 count > 1 ? "; the same applies to other records with an end date" : "");
 }
 

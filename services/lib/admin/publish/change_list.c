@@ -37,11 +37,9 @@ static struct record_change describe(const struct catalog *catalog,
 		                        .name = arena_str(arena, name.ptr ? name : name_of(old)),
 		                        .before = old,
 		                        .after = d };
-	char when[24];
 
 	if (d->from_ms != SINCE_EVER)
-		change.from = arena_str(
-			arena, str_of(when, zone_history_when(table->zones, d->from_ms, when)));
+		change.from = arena_str(arena, str_from_c(WHEN_TEXT(table->zones, d->from_ms)));
 	if (d->withdrawn)
 		return change;
 	change.is_resumed = old && old->from_ms <= d->from_ms &&

@@ -104,9 +104,7 @@ static void expand_date(const struct decoding *d, json_t *object, const char *fi
                         struct str where)
 {
 	const char *text = json_string_value(json_object_get(object, field));
-	char instant[24];
 	int32_t day;
-	size_t len;
 
 	if (!text || !date_parse(str_from_c(text), &day) || day == FIRST_DAY)
 		return; /* The decoder handles timestamps and invalid values. */
@@ -118,8 +116,8 @@ static void expand_date(const struct decoding *d, json_t *object, const char *fi
 		json_object_del(object, field); /* This avoids a second error. */
 		return;
 	}
-	len = timestamp_format(zone_history_day_start(&d->zones, day), instant);
-	json_object_set_new(object, field, json_stringn(instant, len));
+	json_object_set_new(object, field,
+	                    json_string(TIMESTAMP_TEXT(zone_history_day_start(&d->zones, day))));
 }
 
 /* Returns the field's text if it is a date rather than a timestamp. */
@@ -146,10 +144,9 @@ static void expand_zone(const struct decoding *d, json_t *object, struct str whe
 	}
 	list = json_array();
 	for (uint32_t i = 0; i < info.count; i++) {
-		char at[24];
-		size_t len = timestamp_format(info.transitions[i].at_ms, at);
+		const char *at = TIMESTAMP_TEXT(info.transitions[i].at_ms);
 
-		json_array_append_new(list, json_pack("{ss% si}", "at", at, len, "offset_s",
+		json_array_append_new(list, json_pack("{ss si}", "at", at, "offset_s",
 		                                      info.transitions[i].offset_s));
 	}
 	json_object_set_new(object, "first_offset_s", json_integer(info.first_offset_s));

@@ -46,7 +46,6 @@ static void check_plan(const struct chain *chain, const struct entry *entry,
 	const struct plan_defined *plan = d->record;
 	int64_t other_version;
 	struct str since;
-	char date[24];
 
 	if (document->trial || d->to_ms <= document->now_ms || is_known_version(entry) ||
 	    applies_after(chain, d, document->now_ms))
@@ -57,7 +56,7 @@ static void check_plan(const struct chain *chain, const struct entry *entry,
 	other_version = ((const struct plan_defined *)other->record)->version;
 	if (plan->version <= other_version)
 		return;
-	since = str_of(date, zone_history_when(&document->zones, other->from_ms, date));
+	since = str_from_c(WHEN_TEXT(&document->zones, other->from_ms));
 	if (d->from_ms == SINCE_EVER)
 		findings_error(f, d->where,
 		               "/valid_from: missing, so plan %.*s version %" PRId64
@@ -96,18 +95,17 @@ static void check_year_end(const struct chain *chain, const struct definition *d
 	const struct chain published = chain_published(chain);
 	int64_t last_ms = year_start_ms(&document->zones, row->year + 1) - 1;
 	const struct definition *last = chain_at(chain, last_ms);
-	char date[24];
 
 	if (last_ms < d->from_ms || has_year(last, row))
 		return;
 	if (last && last->from_ms > d->from_ms && !last->named &&
 	    !has_year(chain_at(&published, d->from_ms), row))
-		findings_warning(
-			f, d->where,
-			"%.*s %" PRId64 " of %.*s changes only until %.*s, when another record "
-			"starts; to change that record, use its valid_from",
-			STR_ARG(row->measure), row->year, STR_ARG(d->id),
-			(int)zone_history_when(&document->zones, last->from_ms, date), date);
+		findings_warning(f, d->where,
+		                 "%.*s %" PRId64
+		                 " of %.*s changes only until %s, when another record "
+		                 "starts; to change that record, use its valid_from",
+		                 STR_ARG(row->measure), row->year, STR_ARG(d->id),
+		                 WHEN_TEXT(&document->zones, last->from_ms));
 	if (!last && d->to_ms <= last_ms && has_year(chain_at(&published, last_ms), row))
 		findings_warning(f, d->where,
 		                 "valid_to also ends the target %.*s %" PRId64 " of %.*s",
@@ -150,16 +148,14 @@ static void check_end(const struct chain *chain, const struct definition *d,
 {
 	const struct definition *back =
 		d->to_ms == UNTIL_REPLACED ? NULL : chain_at(chain, d->to_ms);
-	char end[24], since[24];
 
 	if (!back || back->from_ms >= d->from_ms || chain_at(chain, d->to_ms - 1) != d)
 		return;
 	findings_warning(f, d->where,
-	                 "%s %.*s: from %.*s, the previous record applies again (valid_from %.*s); "
+	                 "%s %.*s: from %s, the previous record applies again (valid_from %s); "
 	                 "to end it permanently, give last_day instead of valid_to",
-	                 d->kind->word, STR_ARG(d->id),
-	                 (int)zone_history_when(&document->zones, d->to_ms, end), end,
-	                 (int)zone_history_when(&document->zones, back->from_ms, since), since);
+	                 d->kind->word, STR_ARG(d->id), WHEN_TEXT(&document->zones, d->to_ms),
+	                 WHEN_TEXT(&document->zones, back->from_ms));
 }
 
 /* ---- time zones --------------------------------------------------------------------------- */

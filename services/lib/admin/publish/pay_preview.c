@@ -100,12 +100,11 @@ static struct str suggested_since(const struct comparison *s, struct str first_o
 {
 	const struct reference_set *set = s->set;
 	int64_t since_ms = catalog_backdated_since(set->catalog, &set->document, set->now_ms);
-	char text[24];
 
 	if (since_ms == SINCE_EVER || since_ms > s->first_changed_ms)
 		return first_order_date;
 	return arena_str(set->session->memory,
-	                 str_of(text, zone_history_when(&set->document.zones, since_ms, text)));
+	                 str_from_c(WHEN_TEXT(&set->document.zones, since_ms)));
 }
 
 static struct rc calculate(struct comparison *s, struct pay_preview *out)

@@ -178,7 +178,6 @@ static void check_draw_end(const struct payee_checker *c, const struct definitio
 {
 	int64_t end_ms = d->withdrawn ? d->from_ms : d->to_ms;
 	struct period_name month;
-	char last_day[10];
 	int32_t day;
 
 	if (end_ms == SINCE_EVER || end_ms == UNTIL_REPLACED || !c->zones->count ||
@@ -188,11 +187,11 @@ static void check_draw_end(const struct payee_checker *c, const struct definitio
 	if (has_draw(c, payee_id, zone_history_day_start(c->zones, day) - 1))
 		return;
 	month = period_of(PERIOD_MONTH, day - 1);
-	date_format(day - 1, last_day);
 	findings_warning(c->findings, d->where,
 	                 "%.*s gets no draw for %.*s, because this %s record ends before the month "
 	                 "does; use last_day %.10s to pay it",
-	                 STR_ARG(payee_id), STR_ARG(period_str(&month)), d->kind->word, last_day);
+	                 STR_ARG(payee_id), STR_ARG(period_str(&month)), d->kind->word,
+	                 DATE_TEXT(day - 1));
 }
 
 /* A trial without servers checks the targets for the dates of its own sales instead. */

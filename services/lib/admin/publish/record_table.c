@@ -178,7 +178,6 @@ struct str record_table_value(const struct record_table *t, const struct record_
 {
 	const char *name = field->name.ptr;
 	const void *place = (const char *)record + field->offset;
-	char date[10], when[24];
 	int64_t value;
 
 	if (field->kind == FIELD_STRING)
@@ -190,11 +189,10 @@ struct str record_table_value(const struct record_table *t, const struct record_
 	if (field->kind == FIELD_BOOL)
 		return *(const bool *)place ? STR("true") : STR("false");
 	if (field->kind == FIELD_DATE)
-		return arena_str(t->memory,
-		                 str_of(date, date_format(*(const int32_t *)place, date)));
+		return arena_str(t->memory, str_from_c(DATE_TEXT(*(const int32_t *)place)));
 	value = record_int(type, record, name, 0);
 	if (field->kind == FIELD_TIME)
-		return arena_str(t->memory, str_of(when, zone_history_when(t->zones, value, when)));
+		return arena_str(t->memory, str_from_c(WHEN_TEXT(t->zones, value)));
 	if (is_rate(field))
 		return record_table_rate(t, value);
 	if (t->for_people && threshold_is_measured(type, field)) {

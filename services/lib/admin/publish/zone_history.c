@@ -62,18 +62,16 @@ int64_t zone_history_day_start(const struct zone_history *history, int32_t day)
 	return start_ms;
 }
 
-size_t zone_history_when(const struct zone_history *history, int64_t at_ms, char out[24])
+const char *zone_history_when(const struct zone_history *history, int64_t at_ms, char out[25])
 {
 	int32_t near = (int32_t)(at_ms / MS_PER_DAY);
 
-	if (at_ms == INT64_MIN) {
-		memcpy(out, "ever", 4);
-		return 4;
-	}
+	if (at_ms == INT64_MIN)
+		return "ever";
 	for (int32_t day = near - 1; history->count && day <= near + 1; day++)
 		if (zone_history_day_start(history, day) == at_ms)
-			return date_format(day, out);
-	return timestamp_format(at_ms, out);
+			return date_to_c(day, out);
+	return timestamp_to_c(at_ms, out);
 }
 
 int32_t zone_history_day(const struct zone_history *history, int64_t at_ms)

@@ -31,8 +31,9 @@ void zone_history_withdraw(struct zone_history *, int64_t from_ms);
 int64_t zone_history_day_start(const struct zone_history *, int32_t day);
 /* Returns the business day of a timestamp. An empty history uses UTC. */
 int32_t zone_history_day(const struct zone_history *, int64_t at_ms);
-/* Writes an instant as people do: as a business date where it begins one, "ever" for INT64_MIN.
- * Returns the length. */
-size_t zone_history_when(const struct zone_history *, int64_t at_ms, char out[24]);
+/* Works like TIMESTAMP_TEXT, but gives a date for the start of a business day, and "ever" for
+ * INT64_MIN. */
+#define WHEN_TEXT(history, at_ms) zone_history_when((history), (at_ms), (char[25]){ 0 })
+const char *zone_history_when(const struct zone_history *, int64_t at_ms, char out[25]);
 
 #endif

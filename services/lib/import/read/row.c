@@ -207,7 +207,7 @@ static struct str dated_id_part(const struct row *row, const struct template_par
 	const struct binding *binding = row->link->binding;
 	enum date_fault fault = DATE_NONE;
 	int32_t day = 0;
-	char date[10], buffer[CELL_DATE_BYTES];
+	char buffer[CELL_DATE_BYTES];
 
 	if (part->is_placeholder && str_eq(part->text, binding->section->fields[FLD_TIME]->text))
 		fault = written_date_parse(
@@ -218,7 +218,7 @@ static struct str dated_id_part(const struct row *row, const struct template_par
 		          "the date is ambiguous: pass --dates day-first or month-first");
 	if (fault != DATE_FINE)
 		return value_text(value);
-	return arena_str(row->context->batch, str_of(date, date_format(day, date)));
+	return arena_str(row->context->batch, str_from_c(DATE_TEXT(day)));
 }
 
 /* In a list of people, an empty placeholder removes only its own item, which a NUL marks. */

@@ -14,8 +14,6 @@
 #include "services/orders/totals.h"
 #include "services/shared/attribution_window.h"
 
-#define TIMESTAMP_BYTES 24
-
 struct past_order {
 	struct past_order *next;
 	int64_t time_ms, revenue_minor;
@@ -228,12 +226,11 @@ static bool apply(struct import_context *context, void *state, const struct even
 static void describe(struct import_context *context, const void *state, struct str *texts)
 {
 	const struct experiment_recorded *record = state;
-	char *time = arena_alloc(context->batch, TIMESTAMP_BYTES);
 
 	if (!record->days)
 		return;
 	*texts++ = record->variant.ptr ? record->variant : STR("(control)");
-	*texts++ = str_of(time, timestamp_format(record->starts_ms, time));
+	*texts++ = arena_printf(context->batch, "%s", TIMESTAMP_TEXT(record->starts_ms));
 	*texts++ = describe_number(context, record->days, 0);
 	*texts++ = describe_number(context, record->orders, 0);
 	*texts = describe_money(context, record->revenue_minor, context->currency);
