@@ -86,6 +86,7 @@ static int64_t on_wake(void *self)
 		if (batch.count && (slot->silences != batch.slots[0]->silences ||
 		                    !audit_actor_equal(&slot->actor, &batch.slots[0]->actor)))
 			break;
+		slot->attempts++;
 		batch.slots[batch.count++] = slot;
 	}
 	pthread_mutex_unlock(&responder->task.lock);
@@ -93,7 +94,7 @@ static int64_t on_wake(void *self)
 		return TASK_IDLE;
 	rc = task_with_session(&responder->task, &batch.slots[0]->actor, send_batch, &batch);
 	for (unsigned i = 0; i < batch.count; i++)
-		if (rc.code != RC_TRY_AGAIN || ++batch.slots[i]->attempts == MAX_ATTEMPTS)
+		if (rc.code != RC_TRY_AGAIN || batch.slots[i]->attempts == MAX_ATTEMPTS)
 			record_result(responder, batch.slots[i], rc);
 	return rc.code == RC_TRY_AGAIN ? RETRY_DELAY_MS : 0;
 }
