@@ -223,15 +223,20 @@ int option_find(struct str name)
 	return -1;
 }
 
-/* How the help and the manual describe a value. A number's range precedes its description. */
-static const struct {
-	const char *placeholder, *description;
-} types[] = {
-	[OPTION_TEXT] = { "TEXT", "text" },  [OPTION_INT] = { "N", "" },
-	[OPTION_DURATION] = { "MS", " ms" }, [OPTION_BOOL] = { "yes|no", "yes or no" },
-	[OPTION_CHOICE] = { "", "" },        [OPTION_SECRET] = { "TEXT", "secret" },
-	[OPTION_FILE] = { "FILE", "file" },  [OPTION_URL] = { "URL", "URL" },
-};
+static const char *value_name(const struct option *option)
+{
+	switch (option->type) {
+	case OPTION_INT: return "N";
+	case OPTION_DURATION: return "MS";
+	case OPTION_BOOL: return "yes|no";
+	case OPTION_CHOICE: return option->choices;
+	case OPTION_FILE: return "FILE";
+	case OPTION_URL: return "URL";
+	case OPTION_TEXT:
+	case OPTION_SECRET: break;
+	}
+	return "TEXT";
+}
 
 const struct flag *option_flags(void)
 {
@@ -239,15 +244,13 @@ const struct flag *option_flags(void)
 	static struct flag flags[OPTION_COUNT + 1];
 
 	for (size_t i = 0; i < OPTION_COUNT && !flags[i].name; i++) {
-		const char *value_name = options[i].choices ? options[i].choices
-		                                            : types[options[i].type].placeholder;
 		int len = snprintf(names[i], FLAG_BYTES, "--%s", options[i].name);
 
 		must(len < FLAG_BYTES);
 		for (char *c = names[i]; *c; c++)
 			if (*c == '.')
 				*c = '-';
-		flags[i] = (struct flag){ names[i], value_name, options[i].words };
+		flags[i] = (struct flag){ names[i], value_name(&options[i]), options[i].words };
 	}
 	return flags;
 }
@@ -261,12 +264,24 @@ void option_environment_name(const struct option *option, struct buf *out)
 
 void option_range(const struct option *option, struct buf *out)
 {
-	if (option->type == OPTION_INT || option->type == OPTION_DURATION)
+	switch (option->type) {
+	case OPTION_INT:
 		buf_printf(out, "%" PRId64 " to %" PRId64, option->min, option->max);
-	for (struct str rest = str_from_c(option->choices); rest.ptr;) {
-		buf_put(out, str_split(&rest, '|'));
-		if (rest.ptr)
-			buf_put_lit(out, ", ");
+		break;
+	case OPTION_DURATION:
+		buf_printf(out, "%" PRId64 " to %" PRId64 " ms", option->min, option->max);
+		break;
+	case OPTION_BOOL: buf_put_lit(out, "yes or no"); break;
+	case OPTION_CHOICE:
+		for (struct str rest = str_from_c(option->choices); rest.ptr;) {
+			buf_put(out, str_split(&rest, '|'));
+			if (rest.ptr)
+				buf_put_lit(out, ", ");
+		}
+		break;
+	case OPTION_FILE: buf_put_lit(out, "file"); break;
+	case OPTION_URL: buf_put_lit(out, "URL"); break;
+	case OPTION_SECRET: buf_put_lit(out, "secret"); break;
+	case OPTION_TEXT: buf_put_lit(out, "text"); break;
 	}
-	buf_put(out, str_from_c(types[option->type].description));
 }

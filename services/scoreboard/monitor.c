@@ -168,9 +168,15 @@ struct verdict monitor_on_timer(const struct event *event, struct view *view,
                                 const struct reference *ref, struct effects *out)
 {
 	const struct tallyworks_timer_due *due = event->data;
-	struct str id = due->id, kind = str_split(&id, ':');
-	struct monitor monitor = { kind, id, view, 0, ref, out, reference_fiscal_year(ref) };
+	struct str id = due->id;
+	struct monitor monitor = { .view = view,
+		                   .place = 0,
+		                   .ref = ref,
+		                   .out = out,
+		                   .fiscal = reference_fiscal_year(ref) };
 
+	monitor.kind = str_split(&id, ':');
+	monitor.id = id;
 	monitor_catch_up(&monitor, due->due_ms);
 	return APPLY;
 }

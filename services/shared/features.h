@@ -169,11 +169,11 @@ enum scoreboard_feature {
 	/* Periods follow the fiscal year. */
 	SCOREBOARD_FISCAL_YEARS = 4,
 
-	/* A pool reads only the latest target record. This ends SCOREBOARD_EARLIER_TARGETS. */
 	/* Changes to closed months are indexed, uncertain prizes are withheld, and a team's award is
 	 * not paid to somebody who left before its period. */
 	SCOREBOARD_LATE_AWARDS = 7,
 
+	/* A pool reads only the latest target record. This ends SCOREBOARD_EARLIER_TARGETS. */
 	SCOREBOARD_LATEST_TARGETS = 5,
 	/* The company's monthly_stock setting applies. */
 	SCOREBOARD_MONTHLY_STOCK = 5,

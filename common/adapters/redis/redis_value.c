@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "common/adapters/redis/redis_admin.h"
+#include "common/base/array.h"
 #include "common/base/hash.h"
 #include "common/base/memory.h"
 #include "common/base/table.h"
@@ -74,22 +75,28 @@ static struct rc read_pages(struct redis_admin *admin, const struct redis_ask *a
 struct rc redis_admin_value(struct redis_admin *admin, struct str name, struct arena *memory,
                             struct redis_value *out)
 {
-	static const enum redis_form forms[] = { REDIS_STRING, REDIS_HASH, REDIS_SCORES };
+	static const struct {
+		const char *type;
+		enum redis_form form;
+	} forms[] = { { "string", REDIS_STRING },
+		      { "hash", REDIS_HASH },
+		      { "zset", REDIS_SCORES } };
 	struct redis_ask ask = { .name = name, .form = REDIS_TYPE };
 	struct collected c = { .count = 0 };
 	struct redis_value type;
-	int n;
+	unsigned n = 0;
 	struct rc rc;
 
 	TRY(redis_admin_read(admin, STR(""), 0, NULL, &ask, 1, memory, &type));
 	*out = (struct redis_value){ .type = type.items[0].ptr };
 	if (strcmp(out->type, "none") == 0)
 		return OK;
-	n = str_word_index(STR("string|hash|zset"), '|', type.items[0]);
-	if (n < 0)
+	while (n < ARRAY_LENGTH(forms) && strcmp(out->type, forms[n].type) != 0)
+		n++;
+	if (n == ARRAY_LENGTH(forms))
 		return rc_fail(RC_REFUSED, "%.*s is a %s, which no worker writes", STR_ARG(name),
 		               out->type);
-	ask.form = forms[n];
+	ask.form = forms[n].form;
 	if (ask.form == REDIS_STRING) {
 		TRY(redis_admin_read(admin, STR(""), 0, NULL, &ask, 1, memory, &type));
 		out->items = type.items;

@@ -4,7 +4,7 @@
  *
  * The catalog serves search and campaign names. It is refreshed from the workers' indexes. Until
  * those are built, it scans Redis a step at a time, and reports use it too (views/scope_ids.h).
- * Payees are not included. An ID stays until the process ends.
+ * Payees are not included. An ID stays until the process ends. A catalog must not be moved.
  */
 #ifndef TALLY_DASHBOARD_CATALOG_H
 #define TALLY_DASHBOARD_CATALOG_H

@@ -50,7 +50,7 @@ static struct counter *counter_for(struct id_map *counters, struct str name, str
 	if (counters->count >= MAX_REJECTION_COUNTERS && !id_map_find(counters, key))
 		key = arena_printf(scratch, "(other) %.*s", STR_ARG(reason));
 	counter = id_map_intern(counters, key);
-	counter->value.reason = counter->key;
+	counter->value.reason = counter->key; /* A token's name contains no spaces. */
 	counter->value.token_name = str_split(&counter->value.reason, ' ');
 	return counter;
 }

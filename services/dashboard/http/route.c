@@ -323,11 +323,15 @@ static bool bad_part(struct problem *problem, struct arena *arena, struct str te
 static bool take_period(struct str word, struct str text, struct arena *arena, struct route *route,
                         struct problem *problem)
 {
-	bool with = str_eq(word, STR("{with}"));
-	bool valid = with ? route_period(text, &route->with_kind, &route->with_first_day)
-	                  : route_period(text, &route->period_kind, &route->first_day);
+	bool valid;
 
-	*(with ? &route->with : &route->period) = text;
+	if (str_eq(word, STR("{with}"))) {
+		route->with = text;
+		valid = route_period(text, &route->with_kind, &route->with_first_day);
+	} else {
+		route->period = text;
+		valid = route_period(text, &route->period_kind, &route->first_day);
+	}
 	if (str_eq(word, STR("{month}")) && !(valid && route->period_kind == PERIOD_MONTH))
 		return bad_part(problem, arena, text,
 		                "there is no such month; write it as 2026-03");

@@ -86,6 +86,7 @@ struct rc letter_post(struct session *session, const struct worker *worker, cons
 	return kafka_broadcast_commit(session->broadcast);
 }
 
+/* Sends and clears the buffer, which holds an opening bracket and comma-separated entries. */
 static struct rc send_partition(struct letter_blocks *b, int32_t partition)
 {
 	struct buf *entries = &b->entries[partition];

@@ -245,7 +245,7 @@ static void take_control(void *self, const struct message *m)
 
 	arena_clear(&c->memory);
 	marker = control_data(m, &tallyworks_reference_advanced_type, &c->memory);
-	order = control_data(m, &tallyworks_logic_advanced_type, &c->memory);
+	order = marker ? NULL : control_data(m, &tallyworks_logic_advanced_type, &c->memory);
 	if (marker) {
 		if (c->first_marker < 0)
 			c->first_marker = marker->pin;

@@ -249,10 +249,12 @@ static struct rc apply_options(const struct import_request *request, struct mapp
 
 static struct rc check_sections(const struct import_request *request, const struct mapping *mapping)
 {
+	if (!request->marketing_only)
+		return OK;
 	FOR_EACH_N (const struct section, s, mapping->sections, mapping->section_count)
-		if (request->marketing_only && s->kind != SECTION_CAMPAIGNS &&
-		    s->kind != SECTION_EXPERIMENTS && s->kind != SECTION_COSTS &&
-		    s->kind != SECTION_LEADS && s->kind != SECTION_LOOKUP)
+		if (s->kind != SECTION_CAMPAIGNS && s->kind != SECTION_EXPERIMENTS &&
+		    s->kind != SECTION_COSTS && s->kind != SECTION_LEADS &&
+		    s->kind != SECTION_LOOKUP)
 			return rc_fail(RC_DATA,
 			               "%.*s cannot be imported here: upload campaigns, "
 			               "experiments, leads or costs",

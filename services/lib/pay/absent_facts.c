@@ -22,7 +22,8 @@ struct absent_facts absent_facts_of(const struct reference *ref, struct arena *a
 static void note_plan(struct absent_facts *s, const struct order_split *payee)
 {
 	const struct plan_defined *plan =
-		reference_plan(s->ref, payee->plan_id, payee->plan_version);
+		payee->plan_id.ptr ? reference_plan(s->ref, payee->plan_id, payee->plan_version)
+				   : NULL;
 	uintptr_t address = (uintptr_t)plan;
 
 	if (plan && id_set_add(&s->plans, str_of((const char *)&address, sizeof(address))))

@@ -110,7 +110,8 @@ static void begin_people(struct payroll_sheets *p)
 static struct str team_of(const struct payroll_sheets *p, struct str payee_id)
 {
 	struct str team_id = payroll_team(p->reference, payee_id, p->month_last_ms);
-	struct str name = reference_name(p->reference, STR("team"), team_id);
+	struct str name =
+		team_id.ptr ? reference_name(p->reference, STR("team"), team_id) : team_id;
 
 	return name.ptr ? name : team_id;
 }

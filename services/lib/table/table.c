@@ -468,8 +468,8 @@ static unsigned next_header(const struct table_state *t, unsigned from)
 
 void table_read(const struct sheet *sheet, const struct table_reading *how)
 {
-	struct table_state *t = &(struct table_state){ how, sheet, .records = json_object(),
-		                                       .above = json_object() };
+	struct table_state state = { how, sheet, .records = json_object(), .above = json_object() };
+	struct table_state *t = &state;
 	unsigned title = 0;
 
 	for (unsigned header = next_header(t, 0), end; header < sheet->count; header = end) {

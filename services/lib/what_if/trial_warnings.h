@@ -10,6 +10,7 @@
 struct trial_warnings {
 	const struct reference *reference;
 	struct findings *findings;
+	/* These orders have lacked a cost or another fact. */
 	struct id_map orders; /* The items are of type struct incomplete_order. */
 };
 

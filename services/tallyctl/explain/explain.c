@@ -108,7 +108,8 @@ static struct rc find_commission(struct explain *x, struct str id, struct story 
 	if (story->whole || (*out && !(*out)->differs))
 		return OK;
 	TRY(read_whole(x, story));
-	return find_commission(x, id, story, out);
+	*out = story_commission(story, id);
+	return *out ? story_find_message(x, story, *out) : OK;
 }
 
 static struct rc explain_commission(struct explain *x, struct str id, bool *found)

@@ -25,7 +25,7 @@ static bool has_only_known_members(yyjson_val *object)
 
 	for (size_t i = 0; i < ARRAY_LENGTH(members); i++)
 		known += yyjson_obj_get(object, members[i]) != NULL;
-	return known == yyjson_obj_size(object);
+	return known == yyjson_obj_size(object); /* This also rejects repeated members. */
 }
 
 static bool parse_response(yyjson_val *object, struct arena *arena, struct response *out,

@@ -46,7 +46,10 @@ static bool take_bool(bool *out, yyjson_val *value)
 	return yyjson_is_bool(value);
 }
 
-/* Returns an error message, or NULL if the member is valid. A missing value is invalid. */
+#define TOPIC_ERROR "topic: the name of an input topic, without prefix"
+#define DRY_RUN_ERROR "dry_run: true or false"
+
+/* Returns an error message, or NULL if the member is valid. */
 static const char *take_member(struct str name, yyjson_val *value, struct redrive_request *out)
 {
 	struct dlq_filter *filter = &out->wish.filter;
@@ -56,10 +59,10 @@ static const char *take_member(struct str name, yyjson_val *value, struct redriv
 		for (int i = 0; workers[i]; i++)
 			if (yyjson_equals_str(value, workers[i]->topic))
 				out->worker = workers[i];
-		return out->worker ? NULL : "topic: the name of an input topic, without prefix";
+		return out->worker ? NULL : TOPIC_ERROR;
 	}
 	if (str_eq_c(name, "dry_run"))
-		return take_bool(&wish->dry, value) ? NULL : "dry_run: true or false";
+		return take_bool(&wish->dry, value) ? NULL : DRY_RUN_ERROR;
 	if (str_eq_c(name, "reasons"))
 		return take_reasons(out, value)
 		               ? NULL
@@ -100,9 +103,9 @@ static const char *take_members(yyjson_val *object, struct redrive_request *out)
 			return error;
 	}
 	if (!out->worker)
-		return take_member(STR("topic"), NULL, out);
+		return TOPIC_ERROR;
 	if (!yyjson_obj_get(object, "dry_run"))
-		return take_member(STR("dry_run"), NULL, out);
+		return DRY_RUN_ERROR;
 	if (out->wish.filter.until_ms <= out->wish.filter.since_ms)
 		return "until: must be after since";
 	return NULL;

@@ -217,7 +217,7 @@ struct rc view_members(struct view *v)
 /* ---- the tree ---- */
 
 struct unit {
-	struct str id;
+	struct str id; /* It must be first, for id_map_by_id(). */
 	const struct redis_answer *figures;
 	struct str parent; /* absent: not known */
 };

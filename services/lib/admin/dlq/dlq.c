@@ -251,7 +251,11 @@ static struct rc read_partition(struct dlq *dlq, int32_t number, const struct dl
 {
 	struct dlq_partition *partition = &dlq->partitions[number];
 	SCOPED_ARENA(memory, 65536);
-	struct reading reading = { dlq, filter, partition, number, &memory };
+	struct reading reading = { .dlq = dlq,
+		                   .filter = filter,
+		                   .partition = partition,
+		                   .number = number,
+		                   .memory = &memory };
 	struct log_span span = partition->span;
 
 	if (from_cursor && partition->cursor > span.start)
@@ -351,7 +355,12 @@ struct rc dlq_visit(struct dlq *dlq, int32_t number, dlq_each *each, void *self)
 {
 	struct dlq_partition *partition = &dlq->partitions[number];
 	SCOPED_ARENA(memory, 65536);
-	struct visit visit = { dlq->topic, number, partition, each, self, OK, &memory };
+	struct visit visit = { .topic = dlq->topic,
+		               .number = number,
+		               .partition = partition,
+		               .each = each,
+		               .self = self,
+		               .memory = &memory };
 	struct log_span span = { -1, -1 };
 	int64_t next;
 

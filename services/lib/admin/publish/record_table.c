@@ -184,7 +184,7 @@ struct str record_table_value(const struct record_table *t, const struct record_
 		return string_text(t, field, record_str(type, record, name));
 	if (field->kind == FIELD_STRINGS)
 		return list_text(t, place);
-	if (field->has >= 0 && !((const bool *)record)[field->has])
+	if (field->has >= 0 && !*(const bool *)((const char *)record + field->has))
 		return str_of(NULL, 0);
 	if (field->kind == FIELD_BOOL)
 		return *(const bool *)place ? STR("true") : STR("false");

@@ -219,7 +219,9 @@ struct rc allocation_run(struct allocation *a)
 	struct pass pass =
 		pass_of(a->comparison, RECORD_ORDER, PASS_WITH_STORED, "allocating payments");
 
-	while (a->receipts.count && pass_next(&pass))
+	if (!a->receipts.count)
+		return OK;
+	while (pass_next(&pass))
 		FOR_EACH (const struct diff, diff, pass)
 			collect_order(a, diff);
 	TRY(pass.status);

@@ -20,9 +20,10 @@ static int sign_of(struct row *row, const struct row_value *value)
 
 static bool matches_pattern(struct str patterns, struct str text, struct arena *arena)
 {
+	if (!text.len)
+		return false;
 	FOR_EACH_LISTED (pattern, patterns, '|')
-		if (text.len &&
-		    fnmatch(arena_printf(arena, "%.*s", STR_ARG(pattern)).ptr,
+		if (fnmatch(arena_printf(arena, "%.*s", STR_ARG(pattern)).ptr,
 		            arena_printf(arena, "%.*s", STR_ARG(text)).ptr, FNM_CASEFOLD) == 0)
 			return true;
 	return false;

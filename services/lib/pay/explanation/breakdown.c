@@ -291,7 +291,9 @@ static void add_earner(struct calculation *c, const struct earner *earner)
 {
 	const struct order_split *payee = earner->payee;
 	const struct plan_defined *plan =
-		reference_plan(&c->reference, payee->plan_id, payee->plan_version);
+		payee->plan_id.ptr
+			? reference_plan(&c->reference, payee->plan_id, payee->plan_version)
+			: NULL;
 	int64_t rate_ppm;
 
 	if (!earner->shares || !plan ||

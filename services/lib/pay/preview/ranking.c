@@ -326,6 +326,8 @@ struct rc rank_lost_score(const struct ranker *r, const struct entrant *winner, 
 	if (!ranked_parse(winner->contest->measure, &c.ranked) || c.ranked == RANKED_VISITS)
 		return OK;
 	TRY(read_scores(&c, &(struct str_list){ .items = &id, .count = 1 }));
+	if (!c.count)
+		return OK;
 	one.needs_recount = true;
 	s = search_of(&c, FOR_LOST_SALES);
 	TRY(run_search(&s, FOR_LOST_SALES));

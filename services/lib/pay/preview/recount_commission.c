@@ -196,7 +196,9 @@ static void count_all_remaining(struct pay_search *p)
 static bool plan_pays_on(const struct reference *ref, const struct order *order,
                          const struct order_split *payee, struct counted what)
 {
-	const struct plan_defined *plan = reference_plan(ref, payee->plan_id, payee->plan_version);
+	const struct plan_defined *plan =
+		payee->plan_id.ptr ? reference_plan(ref, payee->plan_id, payee->plan_version)
+				   : NULL;
 	const struct order_line *line = rating_first_line(order, plan);
 	int64_t rate;
 	unsigned row;
