@@ -8,13 +8,13 @@
 
 #include "common/adapters/workbook.h"
 #include "common/base/timestamp.h"
+#include "common/codec/message.h"
 #include "common/host/json.h"
 #include "services/lib/admin/words.h"
 #include "services/lib/query/keys.h"
 #include "services/lib/table/csv_sheet.h"
 #include "services/tallyctl/contacts/id_sample.h"
 #include "services/tallyctl/contacts/requester.h"
-#include "services/tallyctl/explain/explain.h"
 
 #define TIMEOUT_S 60
 
@@ -69,7 +69,7 @@ static struct rc check_campaign(struct request_command *r)
 
 	TRY(redis_admin_value(r->session->redis, key_name(KEY(KEY_CAMPAIGN, id), arena), arena,
 	                      &value));
-	if (value.count != 1 || !record_from_text(&campaign_type, value.items[0], arena, &campaign))
+	if (value.count != 1 || !data_decode(&campaign_type, value.items[0], &campaign, arena))
 		return rc_fail(RC_NOT_FOUND, "there is no campaign %.*s", STR_ARG(id));
 	if (!str_eq_c(campaign.status, "running"))
 		return rc_fail(RC_REFUSED, "campaign %.*s is not running: its status is %.*s",

@@ -185,9 +185,6 @@ void story_json(const struct story *, int64_t most, struct arena *, struct json 
 void reading_text(const struct story *, struct buf *out);
 void reading_json(const struct story *, struct json *);
 
-/* A record as Redis holds it; false: it is none. */
-bool record_from_text(const struct record_type *, struct str text, struct arena *, void *out);
-
 /* A figure or another Redis key, without the prefix; member: of a board, or absent. */
 struct rc explain_key(struct explain *, struct str key, struct str member);
 /* A bonus of that month, as it was posted; found: there is one of this id. */

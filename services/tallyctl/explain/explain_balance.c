@@ -241,7 +241,7 @@ struct rc explain_balance(struct explain *x, struct str key)
 	if (str_find(id, ':') == id.len)
 		key = arena_printf(s.memory, "%.*s:%.*s", STR_ARG(key), STR_ARG(MAIN_LOCATION));
 	TRY(history_read(x, key, h));
-	if (h->document.ptr && record_from_text(&balance_type, h->document, s.memory, &s.balance) &&
+	if (h->document.ptr && data_decode(&balance_type, h->document, &s.balance, s.memory) &&
 	    s.balance.has_amount && balance_id_parse(s.balance.balance_id, &s.kind, &s.id))
 		take_postings(&s);
 	if (!s.count.record)

@@ -73,7 +73,7 @@ struct rc explain_buyer(struct explain *x, struct str key)
 			"%.*s has made no purchase; they are counted if the company's record "
 			"has \"customers\": true",
 			STR_ARG(key));
-	if (h->document.ptr && !record_from_text(&buyer_type, h->document, arena, &buyer))
+	if (h->document.ptr && !data_decode(&buyer_type, h->document, &buyer, arena))
 		buyer = (struct buyer){ .has_further = false };
 	if (x->invocation->json)
 		history_json(h, x->most, arena, x->invocation->out);

@@ -29,19 +29,6 @@ struct str time_text(const struct locality *here, struct arena *arena, int64_t a
 	                    offset_ms < 0 ? '-' : '+', minutes / 60, minutes % 60);
 }
 
-bool record_from_text(const struct record_type *type, struct str text, struct arena *arena,
-                      void *out)
-{
-	struct message m = { .value = arena_printf(arena, "[%.*s]", STR_ARG(text)) };
-	struct yyjson_val *entry;
-	struct block block;
-	struct fault fault;
-
-	if (!text.ptr || !block_decode(&m, arena, &block, &fault) || !(entry = block_next(&block)))
-		return false;
-	return record_decode(type, entry, STR(""), out, arena, &fault);
-}
-
 struct told_event *story_event(const struct story *story, int64_t offset)
 {
 	for (struct told_event *e = story->events; e; e = e->next)
@@ -66,14 +53,14 @@ struct told_commission *story_commission(const struct story *story, struct str i
 const struct plan_defined *explain_plan(const struct explain *x, struct str plan_id,
                                         int64_t version)
 {
-	struct reference newest = { x->reference, reference_store_newest_end(x->reference), 1 };
+	struct reference newest = newest_reference(x->reference, 1);
 
 	return plan_id.ptr ? reference_plan(&newest, plan_id, version) : NULL;
 }
 
 struct locality explain_locality(const struct explain *x)
 {
-	struct reference newest = { x->reference, reference_store_newest_end(x->reference), 1 };
+	struct reference newest = newest_reference(x->reference, 1);
 	const struct company_defined *company = reference_company(&newest, INT64_MAX - 1);
 
 	return (struct locality){ reference_zone(&newest, INT64_MAX - 1),
@@ -155,6 +142,6 @@ struct rc explain_hash_record(struct explain *x, struct str key, struct str fiel
 	struct redis_value hash;
 
 	TRY(redis_admin_value(x->session->redis, key, x->session->memory, &hash));
-	*found = record_from_text(type, redis_value_field(&hash, field), x->session->memory, out);
+	*found = data_decode(type, redis_value_field(&hash, field), out, x->session->memory);
 	return OK;
 }

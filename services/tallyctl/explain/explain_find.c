@@ -120,7 +120,7 @@ static struct rc ask_redis(struct finding *f, bool *known)
 	f->cursor = metas[f->partition].cursor;
 	*known = f->document.ptr && f->cursor >= f->log.start && f->cursor <= f->log.end &&
 	         f->log.end - f->cursor <= TAIL_MOST &&
-	         record_from_text(&order_type, f->document, arena, &order);
+	         data_decode(&order_type, f->document, &order, arena);
 	if (!*known)
 		return OK;
 	f->max_logic = latest_logic_of(&order);

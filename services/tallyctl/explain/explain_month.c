@@ -23,7 +23,7 @@ struct month {
 /* The i-th line; false: it is none. */
 static bool line_at(const struct month *month, unsigned i, struct arena *arena, struct line *out)
 {
-	return record_from_text(&line_type, month->lines.items[2 * i + 1], arena, out);
+	return data_decode(&line_type, month->lines.items[2 * i + 1], out, arena);
 }
 
 static unsigned line_count(const struct month *month)
@@ -84,8 +84,8 @@ static void month_json(const struct explain *x, const struct month *month)
 	json_close(&j, ']');
 	json_put_open(&j, "bonuses", '[');
 	for (unsigned i = 1; i < month->bonuses.count && i < 2 * (uint64_t)x->most; i += 2)
-		if (record_from_text(&bonus_posted_type, month->bonuses.items[i],
-		                     x->session->memory, &bonus))
+		if (data_decode(&bonus_posted_type, month->bonuses.items[i], &bonus,
+		                x->session->memory))
 			bonus_json(&bonus, &j);
 	json_close(&j, ']');
 	json_end(&j);
@@ -163,7 +163,7 @@ static void month_text(const struct explain *x, const struct month *month)
 		buf_printf(out, "  %u lines of corrections cancel out and are not shown\n",
 		           cancelled);
 	for (unsigned i = 1; i < month->bonuses.count && i < 2 * (uint64_t)x->most; i += 2)
-		if (record_from_text(&bonus_posted_type, month->bonuses.items[i], arena, &bonus))
+		if (data_decode(&bonus_posted_type, month->bonuses.items[i], &bonus, arena))
 			buf_printf(out, "  %.*s, %.*s, earned in %.*s  (%.*s)\n",
 			           STR_ARG(amount_text(arena, bonus.amount_minor, month->currency)),
 			           STR_ARG(bonus.component_id), STR_ARG(bonus.earned_period),
@@ -182,7 +182,7 @@ static int64_t sum_of(const struct month *month, struct arena *arena)
 		if (line_at(month, i, arena, &line) && !money_add(sum, line.amount_minor, &sum))
 			break;
 	for (unsigned i = 1; i < month->bonuses.count; i += 2)
-		if (record_from_text(&bonus_posted_type, month->bonuses.items[i], arena, &bonus) &&
+		if (data_decode(&bonus_posted_type, month->bonuses.items[i], &bonus, arena) &&
 		    !money_add(sum, bonus.amount_minor, &sum))
 			break;
 	return sum;

@@ -146,7 +146,7 @@ static struct rc read_commissions(struct explain *x, struct story *story)
 
 	TRY(find_postings(x, story, false, &found));
 	for (unsigned i = 0; i < found.count; i++)
-		if (record_from_text(&line_type, found.items[i].text, x->session->memory, &line))
+		if (data_decode(&line_type, found.items[i].text, &line, x->session->memory))
 			use_line(x, story, &found.items[i], &line);
 	while (*link) {
 		if (found.complete && !commission_is_known(*link)) {
@@ -183,8 +183,8 @@ static struct rc read_bonuses(struct explain *x, struct story *story)
 
 	TRY(find_postings(x, story, true, &found));
 	for (unsigned i = 0; i < found.count; i++)
-		if (record_from_text(&bonus_posted_type, found.items[i].text, x->session->memory,
-		                     &bonus) &&
+		if (data_decode(&bonus_posted_type, found.items[i].text, &bonus,
+		                x->session->memory) &&
 		    bonus.has_total)
 			use_bonus(x, story, &bonus);
 	FOR_EACH (const struct told_bonus, b, story->bonuses)
