@@ -48,13 +48,9 @@ static const char *text_field(yyjson_val *object, const char *name)
 
 static struct rc check_fields(yyjson_val *object)
 {
-	yyjson_obj_iter members;
-	yyjson_val *key;
-
-	if (!yyjson_obj_iter_init(object, &members))
+	if (!yyjson_is_obj(object))
 		return rc_fail(RC_CONFIG, "a destination must be a JSON object");
-	while ((key = yyjson_obj_iter_next(&members)) != NULL) {
-		yyjson_val *value = yyjson_obj_iter_get_val(key);
+	FOR_EACH_MEMBER (key, value, object) {
 		const char *name = yyjson_get_str(key);
 
 		if (str_word_index(STR(FIELDS), '|', str_from_c(name)) < 0)
@@ -105,15 +101,14 @@ static struct rc read_switch(yyjson_val *object, const char *name, bool *out)
 static struct rc read_list(yyjson_val *object, const char *name, struct arena *arena,
                            struct str_list *out)
 {
-	yyjson_val *list = yyjson_obj_get(object, name), *item;
-	yyjson_arr_iter items;
+	yyjson_val *list = yyjson_obj_get(object, name);
 
 	if (!list)
 		return OK;
-	if (!yyjson_arr_iter_init(list, &items))
+	if (!yyjson_is_arr(list))
 		return rc_fail(RC_CONFIG, "%s must be an array of strings", name);
 	out->items = arena_alloc(arena, yyjson_arr_size(list) * sizeof(*out->items));
-	while ((item = yyjson_arr_iter_next(&items)) != NULL) {
+	FOR_EACH_ELEMENT (item, list) {
 		if (!is_text(item))
 			return rc_fail(RC_CONFIG, "%s must contain only non-empty strings", name);
 		out->items[out->count++] = str_from_c(yyjson_get_str(item));

@@ -59,8 +59,7 @@ static bool is_heading(const void *self, struct str heading)
 static struct rc find_columns(const struct sheet_row *header, uint32_t columns[COLUMN_COUNT])
 {
 	for (unsigned i = 0; i < header->count; i++) {
-		char buffer[SHEET_NAME_BYTES];
-		enum column column = column_named(sheet_plain_name(header->cells[i].text, buffer));
+		enum column column = column_named(PLAIN_NAME(header->cells[i].text));
 
 		if (column == COLUMN_COUNT)
 			continue;

@@ -96,16 +96,14 @@ static struct str to_structured(const struct http_head *head, struct str data, s
 static bool read_batch(yyjson_val *root, struct arena *arena, struct event_batch *out,
                        struct problem *problem)
 {
-	yyjson_arr_iter items;
-
-	if (!yyjson_arr_iter_init(root, &items))
+	if (!yyjson_is_arr(root))
 		return problem_invalid(problem, arena, "a batch must be a JSON array");
 	if (yyjson_arr_size(root) > EVENTS_MAX_BATCH)
 		return problem_set(problem, arena, 413, "Content too large",
 		                   "the batch has %zu events, and the limit is %d",
 		                   yyjson_arr_size(root), EVENTS_MAX_BATCH);
-	while (yyjson_arr_iter_has_next(&items))
-		out->events[out->count++] = json_raw(yyjson_arr_iter_next(&items), arena);
+	FOR_EACH_ELEMENT (event, root)
+		out->events[out->count++] = json_raw(event, arena);
 	return true;
 }
 

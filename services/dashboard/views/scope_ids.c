@@ -24,16 +24,14 @@ static struct rc add_indexed(struct query *q, struct key_spec key, unsigned limi
 static struct rc add_scanned(struct view *v, struct str kind, struct id_map *ids, bool *complete)
 {
 	const struct catalog_ids *scanned = catalog_find(v->catalog, kind);
-	const struct catalog_entry *entries;
 	unsigned max_steps = view_limit(v, MAX_SCAN_STEPS);
 
 	if (*complete)
 		TRY(catalog_rescan(v->catalog, v->query->reader, v->scratch, v->now_ms, max_steps,
 		                   complete));
 	*complete &= !scanned->cut;
-	entries = scanned->entries.items;
-	for (unsigned i = 0; i < scanned->entries.count; i++)
-		id_map_get(ids, entries[i].id);
+	FOR_EACH_IN_MAP (const struct catalog_entry, entry, scanned->entries)
+		id_map_get(ids, entry->id);
 	return OK;
 }
 

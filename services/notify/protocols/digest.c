@@ -40,7 +40,6 @@ static void put_counts(const struct notification_batch *batch, const struct aler
 {
 	enum language language = batch->destination->language;
 	struct id_map map = ID_MAP(struct heading_count, batch->arena);
-	const struct heading_count *groups;
 
 	for (unsigned i = 0; i < count; i++) {
 		struct str heading =
@@ -51,10 +50,9 @@ static void put_counts(const struct notification_batch *batch, const struct aler
 	}
 	buf_put_lit(out, "\n\n");
 	buf_put(out, PHRASE(language, batch->arena, "omitted", text_of_count(count, batch->arena)));
-	groups = map.items;
-	for (unsigned i = 0; i < map.count; i++)
-		phrase_put_field(out, language, groups[i].heading,
-		                 text_of_count(groups[i].count, batch->arena));
+	FOR_EACH_IN_MAP (const struct heading_count, group, map)
+		phrase_put_field(out, language, group->heading,
+		                 text_of_count(group->count, batch->arena));
 }
 
 static void put_alerts(const struct notification_batch *batch, struct alert_ref *alerts,

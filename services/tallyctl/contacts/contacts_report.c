@@ -50,9 +50,8 @@ static const struct record_type *status_type(struct str word)
 		&contact_clicked_type,    &contact_responded_type,    &contact_declined_type,
 		&contact_complained_type, &contact_unsubscribed_type, &contact_failed_type,
 	};
-	char buffer[SHEET_NAME_BYTES];
 
-	word = sheet_plain_name(word, buffer);
+	word = PLAIN_NAME(word);
 	for (size_t i = 0; i < ARRAY_LENGTH(types); i++)
 		if (str_eq_c(word, types[i]->name + strlen("contact.")))
 			return types[i];
@@ -273,15 +272,14 @@ struct rc command_contacts_report(struct invocation *invocation)
 	SCOPED_FINDINGS(findings);
 	SCOPED_ARENA(memory, 64 * 1024);
 	SCOPED_ARENA(row, 1024);
+	SCOPED_STORE(store);
 	struct report_command r = { .invocation = invocation,
 		                    .session = invocation->session,
 		                    .memory = &memory,
 		                    .row = &row,
 		                    .list.findings = &findings,
 		                    .now_ms = letter_now_ms(),
-		                    .store = reference_store_new() };
-	struct rc rc = run(&r);
+		                    .store = store };
 
-	reference_store_free(r.store);
-	return rc;
+	return run(&r);
 }

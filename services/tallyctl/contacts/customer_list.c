@@ -21,10 +21,8 @@ struct customer_list_options customer_list_options_read(const struct invocation 
 
 static int column_of(const struct sheet_row *row, const char *name)
 {
-	char buffer[SHEET_NAME_BYTES];
-
 	for (unsigned i = 0; i < row->count; i++)
-		if (str_eq_c(sheet_plain_name(row->cells[i].text, buffer), name))
+		if (str_eq_c(PLAIN_NAME(row->cells[i].text), name))
 			return (int)i;
 	return -1;
 }

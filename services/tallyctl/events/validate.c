@@ -27,13 +27,12 @@ struct validating {
 static void find_unknown(struct validating *v, const struct record_type *type, yyjson_val *json,
                          struct str path)
 {
-	yyjson_val *key, *value;
+	yyjson_val *item;
 	size_t index, count;
 
-	yyjson_arr_foreach(json, index, count, value) find_unknown(
-		v, type, value, arena_printf(&v->memory, "%.*s/%zu", STR_ARG(path), index));
-	yyjson_obj_foreach(json, index, count, key, value)
-	{
+	yyjson_arr_foreach(json, index, count, item) find_unknown(
+		v, type, item, arena_printf(&v->memory, "%.*s/%zu", STR_ARG(path), index));
+	FOR_EACH_MEMBER (key, value, json) {
 		struct spelling name = spelling_of(json_text_of(key));
 		struct str pointer =
 			arena_join(&v->memory, (struct str[]){ path, STR("/"), name.word }, 3);

@@ -32,7 +32,7 @@ static bool has_rows_of(const struct scorecard_defined *card, const struct score
 /* Finds the scorecard that was effective on the period's last day. */
 static void find_card(const struct explain *x, struct scoring *s)
 {
-	struct reference ref = { x->reference, reference_store_newest_end(x->reference), 1 };
+	struct reference ref = newest_reference(x->reference, 1);
 	const struct scorecard_defined *card;
 	unsigned place = 0;
 	int32_t next_day;

@@ -306,7 +306,7 @@ static struct rc compare_rules(struct upgrade *u, int64_t since_ms)
 		                              .count = u->count,
 		                              .since_ms = since_ms };
 	bool changes = false;
-	struct rc rc;
+	SCOPED_STORE(store);
 
 	for (unsigned i = 0; i < u->count; i++) {
 		const struct worker_status *status = &u->workers[i];
@@ -324,15 +324,11 @@ static struct rc compare_rules(struct upgrade *u, int64_t since_ms)
 		return OK;
 	u->compared = true;
 	request.pay_since_ms = pay_since(u, since_ms);
-	request.store = reference_store_new();
-	rc = reference_read(u->session, request.store);
-	if (rc_ok(rc)) {
-		request.active_pin = reference_store_newest_end(request.store);
-		propose_schemas(u, request.store);
-		rc = upgrade_compare(u->session, &request, &u->compatibility, &u->pay);
-	}
-	reference_store_free(request.store);
-	return rc;
+	request.store = store;
+	TRY(reference_read(u->session, store));
+	request.active_pin = reference_store_newest_end(store);
+	propose_schemas(u, store);
+	return upgrade_compare(u->session, &request, &u->compatibility, &u->pay);
 }
 
 /* ---- execution ----------------------------------------------------------------------- */

@@ -199,9 +199,8 @@ struct rc view_lifts(struct view *v)
 		id_map_get(&all, ids.items[i]);
 	for (unsigned i = 0; i < imported->count; i++)
 		id_map_get(&all, imported->items[i].text);
-	rows = all.items;
-	for (unsigned i = 0; i < all.count; i++)
-		rows[i] = query_campaign(v, rows[i].id);
+	FOR_EACH_IN_MAP (struct lift_row, row, all)
+		*row = query_campaign(v, row->id);
 	TRY(query_run(v->query));
 	rows = id_map_sort(&all, newest_first);
 	for (unsigned i = 0; i < all.count; i++)

@@ -108,7 +108,6 @@ struct rc view_coupons(struct view *v)
 	struct scope_ids ids;
 	struct aggregates *found;
 	struct id_map coupons = ID_MAP(struct result_row, v->arena);
-	struct result_row *rows;
 
 	TRY(scope_ids_read(v, kind, SCOPES_WITH_SALES | SCOPES_WITH_LEADS, &ids));
 	found = arena_alloc(v->arena, ids.count * sizeof(*found));
@@ -117,13 +116,12 @@ struct rc view_coupons(struct view *v)
 	TRY(query_run(v->query));
 	for (unsigned i = 0; i < ids.count; i++)
 		TRY(add_coupon(&coupons, ids.items[i], found[i]));
-	rows = coupons.items;
-	FOR_EACH_N (struct result_row, row, rows, coupons.count) {
-		qsort(row->spellings.items, row->spellings.count, sizeof(struct str), id_map_by_id);
+	FOR_EACH_IN_MAP (struct result_row, row, coupons) {
+		SORT(row->spellings, id_map_by_id);
 		row->id = row->spellings.items[0];
 	}
 	json_put_bool(&v->json, "complete", ids.complete);
-	put_ranking(v, kind, rows, coupons.count);
+	put_ranking(v, kind, coupons.items, coupons.count);
 	return OK;
 }
 

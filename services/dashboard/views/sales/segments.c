@@ -2,7 +2,6 @@
 /*
  * /api/v1/segments compares the revenue and conversion of all customer segments.
  */
-#include <stdlib.h>
 
 #include "common/base/id_map.h"
 #include "common/domain/money.h"
