@@ -6,6 +6,7 @@
 #include "common/base/array.h"
 #include "common/base/timestamp.h"
 #include "services/commissions/guarantee.h"
+#include "services/lib/admin/outputs.h"
 #include "services/lib/pay/payroll.h"
 #include "services/lib/query/shards.h"
 
@@ -31,11 +32,9 @@ struct payouts {
 
 static struct close_preview_request close_request(const struct payouts *p, enum scenario s)
 {
-	const struct reference_store *store = p->request->stores[s];
-
 	return (struct close_preview_request){
-		.reference = { store, reference_store_newest_end(store),
-		               commissions_worker.logic_version },
+		.reference =
+			newest_reference(p->request->stores[s], commissions_worker.logic_version),
 		.first_day = p->request->first_day,
 		.now_ms = p->request->now_ms,
 		.reader = p->session->reader,

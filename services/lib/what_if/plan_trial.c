@@ -164,8 +164,8 @@ static struct rc add_statement(struct trial_run *t, const struct statement_issue
 		statement.windows[i] = copy = arena_alloc(memory, sizeof(*copy));
 		record_copy(&totals_window_type, window, copy, memory);
 	}
-	ARENA_ROOM(memory, result->statements, result->statement_count, result->statement_capacity);
-	result->statements[result->statement_count++] = statement;
+	ARENA_APPEND_N(memory, result->statements, result->statement_count,
+	               result->statement_capacity, statement);
 	expected = id_map_find(&t->expected,
 	                       expected_pay_key(issued->payee_id, first_day, &t->scratch));
 	if (expected)

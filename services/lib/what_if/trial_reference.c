@@ -2,6 +2,7 @@
 #include "services/lib/what_if/trial_reference.h"
 
 #include "services/lib/admin/publish/document.h"
+#include "services/lib/admin/publish/merge.h"
 #include "services/lib/admin/publish/publish.h"
 #include "services/lib/admin/publish/raw_record.h"
 #include "services/lib/import/run/reference_rows.h"
@@ -14,11 +15,6 @@ struct survey {
 	unsigned company_file;
 };
 
-static struct str text_of(const json_t *record, const char *key)
-{
-	return str_from_c(json_string_value(json_object_get(record, key)));
-}
-
 /* Errors are discarded, because publishing reports them. */
 static void survey_file(const struct plan_trial_request *request, unsigned index, struct survey *s)
 {
@@ -30,8 +26,9 @@ static void survey_file(const struct plan_trial_request *request, unsigned index
 	document_add_upload(&document, request->files[index].name, request->files[index].content,
 	                    &findings);
 	for (const struct raw_record *r = ((struct files *)document.files)->first; r; r = r->next) {
-		struct str kind = text_of(r->object, "kind"), team = text_of(r->object, "team_id");
-		struct str target = text_of(r->object, "target_id");
+		struct str kind = member_text(r->object, "kind");
+		struct str team = member_text(r->object, "team_id");
+		struct str target = member_text(r->object, "target_id");
 
 		if (str_starts(target, STR("payee:")))
 			id_map_intern(&s->payees, str_from(target, strlen("payee:")));

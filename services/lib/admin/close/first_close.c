@@ -150,22 +150,20 @@ static struct rc add_skipped_awards(struct first_close *f)
 
 static void report(const struct first_close *f)
 {
-	const struct id_sum *months = f->skipped_by_month.items,
-			    *payees = f->corrections_by_payee.items;
 	struct closing *c = f->closing;
 
-	for (unsigned i = 0; i < f->skipped_by_month.count; i++)
-		if (months[i].amount_minor)
-			ADD_ISSUE(c, CLOSE_SKIPPED_PERIOD, months[i].id, months[i].amount_minor,
+	FOR_EACH_IN_MAP (const struct id_sum, month, f->skipped_by_month)
+		if (month->amount_minor)
+			ADD_ISSUE(c, CLOSE_SKIPPED_PERIOD, month->id, month->amount_minor,
 			          "of pay for %.*s is on no statement: the first close also closes "
 			          "all earlier months",
-			          STR_ARG(months[i].id));
-	for (unsigned i = 0; i < f->corrections_by_payee.count; i++)
-		if (payees[i].amount_minor)
-			ADD_ISSUE(c, CLOSE_LATER_CORRECTION, payees[i].id, payees[i].amount_minor,
+			          STR_ARG(month->id));
+	FOR_EACH_IN_MAP (const struct id_sum, payee, f->corrections_by_payee)
+		if (payee->amount_minor)
+			ADD_ISSUE(c, CLOSE_LATER_CORRECTION, payee->id, payee->amount_minor,
 			          "corrects the pay of %s up to %.*s, but was posted in a later "
 			          "month",
-			          closing_label(c, STR("payee"), payees[i].id), STR_ARG(c->month));
+			          closing_label(c, STR("payee"), payee->id), STR_ARG(c->month));
 }
 
 struct rc closing_check_first(struct closing *c)

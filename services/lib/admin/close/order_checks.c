@@ -182,10 +182,9 @@ static int64_t factor_from_domestic(const struct order_checks *k, int64_t amount
 /* No other rate exists to compare a published rate with, so the order sizes are compared. */
 static void report_inverted_rates(const struct order_checks *k)
 {
-	const struct currency_sales *all = k->foreign_sales.items;
-
-	for (unsigned i = 0; k->domestic_sales.orders && i < k->foreign_sales.count; i++) {
-		const struct currency_sales *sales = &all[i];
+	if (!k->domestic_sales.orders)
+		return;
+	FOR_EACH_IN_MAP (const struct currency_sales, sales, k->foreign_sales) {
 		int64_t factor = factor_from_domestic(k, sales->amount_minor / sales->orders);
 		int64_t inverted =
 			factor_from_domestic(k, sales->at_reciprocal_minor / sales->orders);
@@ -232,7 +231,7 @@ static void add_order_warnings(struct order_checks *k, const struct order *order
 	                                          order->created_ms);
 	struct order_warnings found = order_warnings_of(order, rate, &k->scratch);
 
-	for (const struct order_warning *w = found.items; w < found.items + found.count; w++)
+	FOR_EACH (const struct order_warning, w, found)
 		ADD_ISSUE(c,
 		          w->kind == ORDER_WARNING_IMPLAUSIBLE_RATE ? CLOSE_EXCHANGE_RATE
 		                                                    : CLOSE_DOUBTFUL_CREDIT,

@@ -25,8 +25,7 @@ static unsigned find_column(const struct sheet_row *row, struct str list, unsign
 
 	*best = 0;
 	for (unsigned i = 0; i < row->count; i++) {
-		char buffer[SHEET_NAME_BYTES];
-		struct str word = sheet_plain_name(row->cells[i].text, buffer);
+		struct str word = PLAIN_NAME(row->cells[i].text);
 		unsigned rank = word.len ? table_header_rank(word, list) : 0;
 
 		if (rank && (!*best || rank < *best)) {
@@ -173,10 +172,7 @@ bool count_header_read(struct count_header *h, const struct sheet *sheet, unsign
 
 static bool is_total(const struct sheet_row *row, unsigned column)
 {
-	char buffer[SHEET_NAME_BYTES];
-
-	return column < row->count &&
-	       office_word_is_total(sheet_plain_name(row->cells[column].text, buffer));
+	return column < row->count && office_word_is_total(PLAIN_NAME(row->cells[column].text));
 }
 
 const char *count_header_side_row(const struct count_header *h, const struct sheet_row *row)

@@ -229,10 +229,8 @@ static void add_event(const struct counting *t, const struct balance_counted *co
 /* Location IDs are case-sensitive, so "Main" is not the default location. */
 static void check_location(const struct counting *t, struct str location_id)
 {
-	char buffer[SHEET_NAME_BYTES];
-
 	if (location_id.ptr && !str_eq(location_id, MAIN_LOCATION) &&
-	    str_eq(sheet_plain_name(location_id, buffer), MAIN_LOCATION))
+	    str_eq(PLAIN_NAME(location_id), MAIN_LOCATION))
 		findings_warning(t->how.findings, str_from_c(t->how.file),
 		                 "location %.*s is not main, which is the location of orders "
 		                 "without stock_location_id",

@@ -23,14 +23,12 @@ static void emit(const struct splitter *p, unsigned line, struct str key, struct
 
 static bool take_array(struct splitter *p)
 {
-	yyjson_val *root = yyjson_doc_get_root(json_parse(p->rest, &p->memory)), *item;
-	yyjson_arr_iter items;
+	yyjson_val *root = yyjson_doc_get_root(json_parse(p->rest, &p->memory));
 	unsigned number = 1;
 
 	if (!yyjson_is_arr(root))
 		return false;
-	yyjson_arr_iter_init(root, &items);
-	while ((item = yyjson_arr_iter_next(&items))) {
+	FOR_EACH_ELEMENT (item, root) {
 		size_t len;
 		char *one = yyjson_val_write(item, 0, &len);
 

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "common/domain/kpi.h"
+#include "services/lib/admin/publish/merge.h"
 #include "services/lib/admin/publish/target_merge.h"
 
 #define ONE_PERCENT 10000
@@ -73,7 +74,7 @@ static bool has_zero(const json_t *values)
 /* A target of 0 is stored as no target, although it is a natural goal if lower is better. */
 static void check_zero_target(const struct record_check *c, const json_t *row)
 {
-	struct str measure = str_from_c(json_string_value(json_object_get(row, "measure")));
+	struct str measure = member_text(row, "measure");
 	struct str kpi_id = kpi_of_measure(measure);
 	const struct kpi_defined *kpi =
 		kpi_id.ptr ? catalog_known(c->catalog, "kpi", kpi_id) : NULL;

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "services/lib/admin/publish/merge.h"
 #include "services/lib/admin/publish/succession.h"
 #include "services/shared/aggregate_table.h"
 
@@ -57,7 +58,7 @@ bool target_omits_years(const struct definition *target, int first, int last, bo
 
 	for (size_t i = 0; i < json_array_size(rows); i++) {
 		const json_t *row = json_array_get(rows, i);
-		struct str measure = str_from_c(json_string_value(json_object_get(row, "measure")));
+		struct str measure = member_text(row, "measure");
 		int64_t year = json_integer_value(json_object_get(row, "year"));
 
 		if (year >= first && year <= last &&
@@ -105,7 +106,7 @@ static void check_withdrawals(const struct definition *d, const struct target_de
 	for (size_t i = 0; i < json_array_size(rows); i++) {
 		const json_t *row = json_array_get(rows, i);
 		const json_t *withdrawn = json_object_get(row, "withdrawn");
-		struct str measure = str_from_c(json_string_value(json_object_get(row, "measure")));
+		struct str measure = member_text(row, "measure");
 		int64_t year = json_integer_value(json_object_get(row, "year"));
 
 		if (withdrawn && !json_is_boolean(withdrawn))
@@ -201,11 +202,10 @@ static void merge_record(const struct chain *history, struct definition *d, stru
 	const struct target_defined before = published_rows(history, d, arena);
 	const struct target_defined *named = d->record;
 	const struct definition *current = chain_at(history, d->from_ms);
-	struct target_defined *merged = arena_alloc(arena, sizeof(*merged));
+	struct target_defined *merged = ARENA_COPY(arena, *named);
 	uint32_t needed = before.rows.count;
 
 	check_withdrawals(d, &before, findings);
-	*merged = *named;
 	merged->rows = (struct target_defined_row_list){ 0 };
 	for (uint32_t i = 0; i < named->rows.count; i++) {
 		struct target_defined_row row = named->rows.items[i];

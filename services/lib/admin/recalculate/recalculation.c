@@ -5,6 +5,7 @@
 
 #include "common/base/must.h"
 #include "services/lib/admin/orders/order_reader.h"
+#include "services/lib/admin/outputs.h"
 #include "services/orders/crediting.h"
 
 #define BATCH_ORDERS 500
@@ -110,9 +111,7 @@ struct recalculation *recalculation_new(const struct recalculation_options *sett
 	struct recalculation *r = memory_array(1, sizeof(*r));
 
 	r->settings = *settings;
-	r->reference =
-		(struct reference){ settings->store, reference_store_newest_end(settings->store),
-		                    settings->logic_version };
+	r->reference = newest_reference(settings->store, settings->logic_version);
 	if (!logic_has(&r->reference, ORDERS_CORRECTIONS))
 		r->reference.logic_version = ORDERS_CORRECTIONS;
 	arena_init(&r->batch_memory, 1 << 20);

@@ -119,7 +119,7 @@ static void check_changed_order(void *self, int32_t partition, const struct cell
 		assumption_set_note_order(run->context->assumptions, order, true);
 	overpayment_notes_add(&run->overpayment_notes, order);
 	found = order_overpayment_warnings(order, run->context->batch);
-	for (const struct order_warning *w = found.items; w < found.items + found.count; w++)
+	FOR_EACH (const struct order_warning, w, found)
 		IMPORT_WARN(run->context, "in order %.*s, %s (%.*s): %s", STR_ARG(order->order_id),
 		            w->message, STR_ARG(w->subject),
 		            w->kind == ORDER_WARNING_OVERPAYMENT_MISSING
@@ -265,15 +265,12 @@ static struct rc try_in_branch(struct dry_run *run, const struct worker *worker,
                                const struct diff *diffs, unsigned count)
 {
 	struct preview_options setup = *preview_options_of(run->preview);
-	struct preview *branch;
-	struct rc rc;
+	SCOPED_PREVIEW(branch);
 
 	setup.base = (struct preview_base){ run->preview, true };
 	setup.aggregates = false;
 	branch = preview_new(&setup);
-	rc = run_events(run, branch, worker, diffs, count);
-	preview_free(branch);
-	return rc;
+	return run_events(run, branch, worker, diffs, count);
 }
 
 /* A summed entry combines many records, so one record's part cannot be removed from it. If a

@@ -16,15 +16,14 @@
 static bool is_reviewed(const struct source *source, unsigned column)
 {
 	struct str text = source->rows.header.cells[column].text;
-	char name[SHEET_NAME_BYTES], buffer[SHEET_NAME_BYTES];
-	struct str heading = sheet_plain_name(list_next(&text, '|'), name);
+	struct str heading = PLAIN_NAME(list_next(&text, '|'));
 
 	for (unsigned i = 0; i < source->mapping->placeholder_count; i++)
 		for (unsigned k = 0; k < source->placeholders[i].count; k++)
 			if (source->placeholders[i].columns[k] == column)
 				return true;
-	for (struct str rest = source->mapping->reviewed; rest.len;)
-		if (str_eq(sheet_plain_name(list_next(&rest, '|'), buffer), heading))
+	FOR_EACH_LISTED (reviewed, source->mapping->reviewed, '|')
+		if (str_eq(PLAIN_NAME(reviewed), heading))
 			return true;
 	return !heading.len;
 }

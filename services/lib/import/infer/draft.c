@@ -108,13 +108,11 @@ unsigned draft_column_of(const struct draft *d, struct str key)
 
 unsigned draft_column_named(const struct draft *d, struct str headings)
 {
-	char wanted[SHEET_NAME_BYTES], buffer[SHEET_NAME_BYTES];
-
-	while (headings.len) {
-		struct str name = sheet_plain_name(list_next(&headings, '|'), wanted);
+	FOR_EACH_LISTED (heading, headings, '|') {
+		struct str name = PLAIN_NAME(heading);
 
 		FOR_EACH_COLUMN (i, column, &d->profile)
-			if (str_eq(name, sheet_plain_name(column->heading, buffer)))
+			if (str_eq(name, PLAIN_NAME(column->heading)))
 				return i;
 	}
 	return NO_COLUMN;

@@ -13,8 +13,7 @@ static bool is_about_sales(const struct draft *d)
 
 static bool is_boolean(const char *list, struct str value)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str word = sheet_plain_name(value, buffer);
+	struct str word = PLAIN_NAME(value);
 
 	return str_eq_c(word, list) || office_word(str_from_c(list), word);
 }

@@ -11,9 +11,7 @@
 
 static bool is_heading(struct str text, struct str plain_name)
 {
-	char buffer[SHEET_NAME_BYTES];
-
-	return str_eq(sheet_plain_name(text, buffer), plain_name);
+	return str_eq(PLAIN_NAME(text), plain_name);
 }
 
 static bool is_mapped_heading(const void *self, struct str heading)
@@ -52,8 +50,7 @@ static struct rc bind_template(struct source *source, const struct template_part
 		if (!part->is_placeholder)
 			continue;
 		FOR_EACH_LISTED (heading, part->text, '|') {
-			char buffer[SHEET_NAME_BYTES];
-			struct str name = sheet_plain_name(heading, buffer);
+			struct str name = PLAIN_NAME(heading);
 			unsigned matches = 0;
 
 			for (unsigned i = 0; i < header->count; i++)
@@ -102,14 +99,11 @@ static struct rc bind_inheriting(struct source *source, const struct mapping *ma
 
 static struct rc check_fill_down(const struct mapping *mapping)
 {
-	FOR_EACH_LISTED (heading, mapping->fill_down, '|') {
-		char buffer[SHEET_NAME_BYTES];
-
-		if (!is_mapped_heading(mapping, sheet_plain_name(heading, buffer)))
+	FOR_EACH_LISTED (heading, mapping->fill_down, '|')
+		if (!is_mapped_heading(mapping, PLAIN_NAME(heading)))
 			return rc_fail(RC_DATA,
 			               "fill_down names the column \"%.*s\", which no section uses",
 			               STR_ARG(heading));
-	}
 	return OK;
 }
 

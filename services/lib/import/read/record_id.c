@@ -34,8 +34,7 @@ struct str row_kpi_series(const struct row *row)
 {
 	bool has_scope = row->link->binding->section->fields[FLD_SCOPE] != NULL;
 	struct str scope = has_scope ? row_text(row, FLD_SCOPE) : STR("company:all"), kind, id;
-	char buffer[SHEET_NAME_BYTES];
-	struct str kpi_id = sheet_plain_name(row_text(row, FLD_KPI_ID), buffer);
+	struct str kpi_id = PLAIN_NAME(row_text(row, FLD_KPI_ID));
 
 	if (has_scope && row_require(row, FLD_SCOPE) && !scope_parse(scope, &kind, &id))
 		row_error(row, FLD_SCOPE,

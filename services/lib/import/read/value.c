@@ -84,12 +84,11 @@ struct str row_text_or(const struct row *row, enum import_field field, struct st
 static bool looks_like_name(const struct row_value *value)
 {
 	struct str text = value->cell.text;
-	char buffer[SHEET_NAME_BYTES];
 
 	for (size_t i = 0; i < text.len; i++)
 		if (text.ptr[i] == ' ' || (unsigned char)text.ptr[i] > 0x7f)
 			return true;
-	return strstr(sheet_plain_name(value->heading, buffer).ptr, "name") != NULL;
+	return strstr(PLAIN_NAME(value->heading).ptr, "name") != NULL;
 }
 
 struct str row_customer(const struct row *row)

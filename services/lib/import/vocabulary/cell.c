@@ -4,7 +4,6 @@
 #include <ctype.h>
 
 #include "common/base/timestamp.h"
-#include "common/domain/plan_fact.h"
 #include "services/lib/table/decimal.h"
 #include "services/lib/table/office_words.h"
 #include "services/lib/table/written_time.h"
@@ -153,8 +152,7 @@ enum date_fault cell_day(struct str text, enum date_order order, int32_t *out)
 
 enum total_label cell_total_label(struct str text)
 {
-	char buffer[SHEET_NAME_BYTES];
-	struct str name = sheet_plain_name(text, buffer), last = name;
+	struct str name = PLAIN_NAME(text), last = name;
 
 	if (office_word_is_total(str_of(name.ptr, str_find(name, ':'))))
 		return LABEL_CERTAIN;

@@ -477,11 +477,10 @@ static void add_stage(struct preview *p, struct preview_worker chosen)
 
 static void inherit_records(struct preview *p)
 {
-	const struct kept_value *values = p->root->kept.items;
-
 	p->options.records = p->root->options.records;
-	for (unsigned i = 0; p->options.base.with_changes && i < p->root->kept.count; i++)
-		*(struct kept_value *)id_map_get(&p->kept, values[i].id) = values[i];
+	if (p->options.base.with_changes)
+		FOR_EACH_IN_MAP (const struct kept_value, value, p->root->kept)
+			*(struct kept_value *)id_map_get(&p->kept, value->id) = *value;
 }
 
 struct preview *preview_new(const struct preview_options *options)
@@ -659,15 +658,13 @@ struct pay_changes preview_compare_pay(struct preview *before, struct preview *a
 	const struct company_defined *company = reference_company(&after->reference, INT64_MAX - 1);
 	struct pay_changes changes = { .currency = company ? arena_str(arena, company->currency)
 		                                           : STR("") };
-	const struct starting_value *loaded = after->root->starting_pay.items;
 
-	for (unsigned i = 0; i < after->root->starting_pay.count; i++)
-		add_change(before, after, &loaded[i], arena, &changes);
-	for (unsigned i = 0; before && i < before->root->starting_pay.count; i++) {
-		loaded = before->root->starting_pay.items;
-		if (!id_map_find(&after->root->starting_pay, loaded[i].id))
-			add_change(before, after, &loaded[i], arena, &changes);
-	}
+	FOR_EACH_IN_MAP (const struct starting_value, loaded, after->root->starting_pay)
+		add_change(before, after, loaded, arena, &changes);
+	if (before)
+		FOR_EACH_IN_MAP (const struct starting_value, loaded, before->root->starting_pay)
+			if (!id_map_find(&after->root->starting_pay, loaded->id))
+				add_change(before, after, loaded, arena, &changes);
 	SORT(changes, pay_change_compare);
 	return changes;
 }

@@ -153,7 +153,7 @@ static struct recount_search search_of(struct competition *c, enum recount_goal 
 		.arena = c->scratch,
 	};
 
-	for (const struct competitor *one = c->items; one < c->items + c->count; one++) {
+	FOR_EACH (const struct competitor, one, *c) {
 		struct recounted *entrant;
 
 		if (!one->needs_recount && goal != FOR_TIERS && goal != FOR_DUE_SCORES)
@@ -226,7 +226,7 @@ static struct rc recount_and_sort(struct competition *c, enum recount_goal goal)
 
 	TRY(run_search(&s, goal));
 	TRY(check_records(&s));
-	for (struct competitor *one = c->items; one < c->items + c->count; one++) {
+	FOR_EACH (struct competitor, one, *c) {
 		const struct recounted *result = id_map_find(&s.entrants, one->entry.id);
 
 		one->needs_recount = false;
@@ -249,7 +249,7 @@ static struct rc recount_and_sort(struct competition *c, enum recount_goal goal)
 /* Marks the listed entrants whose places depend on an incomplete recount. */
 static void mark_uncertain(struct competition *c, uint32_t listed, int64_t threshold)
 {
-	for (struct competitor *one = c->items; one < c->items + c->count; one++) {
+	FOR_EACH (struct competitor, one, *c) {
 		int64_t lowest = one->entry.score - one->below,
 			highest = one->entry.score + one->above;
 
@@ -257,7 +257,7 @@ static void mark_uncertain(struct competition *c, uint32_t listed, int64_t thres
 			continue;
 		if (c->ranker->approximate)
 			id_set_add(c->ranker->approximate, c->round->contest->contest_id);
-		for (struct competitor *other = c->items; other < c->items + c->count; other++)
+		FOR_EACH (struct competitor, other, *c)
 			if ((one < c->items + listed || other < c->items + listed) &&
 			    (other == one ? lowest < threshold
 			                  : lowest <= other->entry.score + other->above &&

@@ -42,7 +42,7 @@ int64_t recount_lost_ppm(const struct recount_search *s, const struct order *ord
 	if (lost_minor <= 0 || s->ranked == MONEY_COLLECTED || s->ranked == RANKED_NET)
 		return 0;
 	entries = order_entries(order, scratch);
-	for (const struct entry *e = entries.items; e < entries.items + entries.count; e++)
+	FOR_EACH (const struct entry, e, entries)
 		if (e->kind == ENTRY_BOOKING && e->after > 0 &&
 		    money_ratio(lost_minor, WHOLE_PPM, e->after, &ppm))
 			return money_min(ppm, WHOLE_PPM);

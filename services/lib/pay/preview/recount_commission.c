@@ -50,18 +50,16 @@ static struct scored_record record_at(const struct recount_search *s, struct str
 static void add_posting(const struct recount_search *s, struct id_map *sources, struct str id,
                         struct scored_record record)
 {
-	struct posting *posting, **place;
+	struct posting **place;
 	struct source *source;
 
 	if (record.day < s->first_day || record.day > s->last_day)
 		return;
 	source = id_map_intern(sources, id);
-	posting = arena_alloc(s->arena, sizeof(*posting));
 	place = &source->postings;
 	while (*place && (*place)->record.time_ms < record.time_ms)
 		place = &(*place)->next;
-	*posting = (struct posting){ *place, record };
-	*place = posting;
+	*place = ARENA_COPY(s->arena, (struct posting){ *place, record });
 }
 
 static void add_bonus(struct pay_search *p, struct str payee_id, const struct bonus_posted *bonus,

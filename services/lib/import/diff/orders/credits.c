@@ -103,7 +103,7 @@ static int64_t read_lines(const struct diff *diff, struct file_lines lines,
 	for (unsigned i = 0; i < lines.count; i++)
 		total_minor += lines.items[i].line.line_amount_minor;
 	sign = total_minor < 0 ? -1 : 1;
-	for (const struct file_line *item = lines.items; item < lines.items + lines.count; item++) {
+	FOR_EACH (const struct file_line, item, lines) {
 		const struct order_created_line *line = &item->line;
 		int64_t returned_milli =
 			llabs(row_quantity_milli(item->row, FLD_RETURNED_QUANTITY));

@@ -113,7 +113,7 @@ static void deduct_negative_costs(const struct diff *diff, struct file_lines *li
 	struct convention usual = find_convention(diff, lines, costs);
 	int64_t spread_minor = 0;
 
-	for (struct file_line *item = lines->items; item < lines->items + lines->count; item++) {
+	FOR_EACH (struct file_line, item, *lines) {
 		struct order_created_line *line = &item->line;
 		int direction = COMPARE_NUMBERS(line->line_amount_minor, 0) * usual.amount_sign;
 		bool lowers_cost =

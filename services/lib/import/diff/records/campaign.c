@@ -58,9 +58,8 @@ static struct str read_code(const struct row *row, enum import_field field, stru
                             struct str fallback)
 {
 	struct str text = row_text_or(row, field, stored);
-	char buffer[SHEET_NAME_BYTES];
 
-	return text.ptr ? arena_str(row->context->batch, sheet_plain_name(text, buffer)) : fallback;
+	return text.ptr ? arena_str(row->context->batch, PLAIN_NAME(text)) : fallback;
 }
 
 static struct str_list read_channels(const struct row *row)
