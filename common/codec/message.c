@@ -156,10 +156,15 @@ static void parser_free(void *arena, void *block)
 	(void)block;
 }
 
+yyjson_alc parser_allocator(struct arena *arena)
+{
+	return (yyjson_alc){ parser_malloc, parser_realloc, parser_free, arena };
+}
+
 /* Numbers that no int64 or double can hold stay text, so that they are JSON but no amount. */
 static yyjson_val *parse(struct str text, struct arena *arena, struct fault *fault)
 {
-	yyjson_alc memory = { parser_malloc, parser_realloc, parser_free, arena };
+	yyjson_alc memory = parser_allocator(arena);
 	char *bytes = (char *)(uintptr_t)text.ptr; /* not written to without YYJSON_READ_INSITU */
 	yyjson_doc *document =
 		yyjson_read_opts(bytes, text.len, YYJSON_READ_BIGNUM_AS_RAW, &memory, NULL);

@@ -58,6 +58,9 @@ struct event {
 
 struct yyjson_val;
 
+/* Returns an allocator with which yyjson takes its memory from the arena. */
+struct yyjson_alc parser_allocator(struct arena *);
+
 /* An envelope whose data was not decoded yet. */
 struct envelope {
 	struct event event;      /* all but data, content */

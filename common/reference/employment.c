@@ -52,7 +52,7 @@ int64_t terms_next_change(const struct reference *ref, struct str payee_id, int6
 	return search.next_ms;
 }
 
-static bool is_employed(const struct reference *ref, struct str payee_id, int64_t at_ms)
+bool employed_at(const struct reference *ref, struct str payee_id, int64_t at_ms)
 {
 	struct pay_terms terms;
 
@@ -61,7 +61,7 @@ static bool is_employed(const struct reference *ref, struct str payee_id, int64_
 
 bool employed_at_month_end(const struct reference *ref, struct str payee_id, int32_t day)
 {
-	return is_employed(ref, payee_id, reference_month_end_ms(ref, day) - 1);
+	return employed_at(ref, payee_id, reference_month_end_ms(ref, day) - 1);
 }
 
 /* Only the first day and the days on which a record starts or ends need to be tested. */
@@ -78,7 +78,7 @@ int32_t employed_days(const struct reference *ref, struct str payee_id, int32_t 
 
 		if (next_day <= day) /* The clocks went back across midnight. */
 			next_day = day + 1;
-		if (is_employed(ref, payee_id, last_ms))
+		if (employed_at(ref, payee_id, last_ms))
 			count += next_day - day;
 		day = next_day;
 	}

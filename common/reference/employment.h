@@ -8,6 +8,7 @@
 
 #include "common/reference/reference.h"
 
+bool employed_at(const struct reference *, struct str payee_id, int64_t at_ms);
 /* These test the month that contains the day. A payee is employed on a day if a record is effective
  * at the end of that day. */
 bool employed_at_month_end(const struct reference *, struct str payee_id, int32_t day);

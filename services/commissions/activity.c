@@ -77,7 +77,7 @@ static void pay_activity(struct paying *p, const struct paid_activity *terms,
 		.kind = STR("activity"),
 		.component_id = component_id,
 		.amount_minor = earning->amount_minor,
-		.currency = paying_currency(p->ref, terms->time_ms),
+		.currency = company_currency_at(p->ref, terms->time_ms),
 		.activity_id = change->activity_id,
 		.plan_id = earning->plan->plan_id,
 		.plan_version = earning->plan->version,
@@ -111,7 +111,7 @@ static struct verdict change_quantity(struct paying *p, const struct paid_activi
 
 	p->calendar = calendar_of_activity(p->ref, p->event, p->payee_id, change->activity, terms,
 	                                   change->cause_day);
-	if (!paying_currency(p->ref, terms->time_ms).ptr)
+	if (!company_currency_at(p->ref, terms->time_ms).ptr)
 		return REJECT(REASON_CURRENCY_UNSUPPORTED, "");
 	if (!paying_has_capacity(p))
 		return REJECT(REASON_MONTH_LIMIT, "");

@@ -72,7 +72,7 @@ static struct verdict check_made(const struct event *event, struct view *view,
 		               : REJECT(REASON_ALREADY_EXISTS, "/data/adjustment_id");
 	if (!reference_knows_payee(ref, made->payee_id))
 		return REJECT(REASON_PAYEE_UNKNOWN, "/data/payee_id");
-	if (!str_eq(made->currency, paying_currency(ref, event->time_ms)))
+	if (!str_eq(made->currency, company_currency_at(ref, event->time_ms)))
 		return REJECT(REASON_CURRENCY_UNSUPPORTED, "/data/currency");
 	return APPLY;
 }

@@ -80,7 +80,7 @@ struct verdict on_advance(const struct event *event, struct view *view, const st
 {
 	const struct advance *advance = event->data;
 	struct str name[] = { advance->payee_id, STR("\nadvance\n"), advance->run_id };
-	struct str currency = paying_currency(ref, advance->time_ms);
+	struct str currency = company_currency_at(ref, advance->time_ms);
 	struct advance_account *account = view_at(view, ACCOUNT);
 	struct advance_paid *paid = view_at(view, PAID);
 

@@ -44,7 +44,7 @@ static struct verdict post_award(struct paying *p, const struct arrears *entry)
 	struct bonus_posted bonus = { .kind = entry->kind,
 		                      .component_id = entry->component_id,
 		                      .amount_minor = entry->amount_minor,
-		                      .currency = paying_currency(p->ref, p->event->broker_ms),
+		                      .currency = company_currency_at(p->ref, p->event->broker_ms),
 		                      .reason = entry->reason };
 
 	if (!bonus.component_id.ptr)

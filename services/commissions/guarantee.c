@@ -260,7 +260,7 @@ static void post_correction(struct paying *p, const struct statement_issued_guar
 		.kind = STR("adjustment"),
 		.component_id = STR(GUARANTEE_COMPONENT),
 		.amount_minor = correction_of(result),
-		.currency = paying_currency(p->ref, p->event->broker_ms),
+		.currency = company_currency_at(p->ref, p->event->broker_ms),
 		.reason = STR("the guarantee was recalculated"),
 	};
 	int32_t day;

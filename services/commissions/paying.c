@@ -13,13 +13,6 @@ struct str paying_partner(const struct reference *ref, struct str payee_id)
 	return rules_of(ref)->partner_of(payee_id);
 }
 
-struct str paying_currency(const struct reference *ref, int64_t at_ms)
-{
-	const struct company_defined *company = reference_company(ref, at_ms);
-
-	return company ? company->currency : str_of(NULL, 0);
-}
-
 static void put_measure(void *out, const struct sparse_row *row)
 {
 	effects_sum_sparse(out, &commissions_measures, row);

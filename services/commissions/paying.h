@@ -19,6 +19,7 @@
 #include "services/commissions/component.h"
 #include "services/commissions/quota.h"
 #include "services/commissions/slice.h"
+#include "services/shared/conversion.h"
 #include "services/shared/features.h"
 
 /* ---- months (month.c) -------------------------------------------------------- */
@@ -95,8 +96,6 @@ struct paying {
 int32_t first_payable_day(const struct reference *);
 /* Returns the partner's id, or an absent string if the payee is a person. */
 struct str paying_partner(const struct reference *, struct str payee_id);
-/* Returns the company's currency, or an absent string if no company is published. */
-struct str paying_currency(const struct reference *, int64_t at_ms);
 
 /* `back` adds the amount to clawed_back, whatever its sign. Returns false on overflow. */
 bool pay_add(struct pay *, int64_t amount_minor, bool back);

@@ -52,7 +52,7 @@ struct verdict on_prize(const struct event *event, struct view *view, const stru
 	if (bonus->amount_minor == 0)
 		return SKIP("nothing to pay");
 	time_ms = zone_day_start(reference_zone(ref, event->broker_ms), day + 1) - 1;
-	posted.currency = paying_currency(ref, time_ms);
+	posted.currency = company_currency_at(ref, time_ms);
 	if (!posted.currency.ptr)
 		return REJECT(REASON_CURRENCY_UNSUPPORTED, "");
 	if (day < first_payable_day(ref)) {

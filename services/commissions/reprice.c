@@ -73,7 +73,7 @@ static void post_difference(struct paying *p, const struct reprice *reprice,
 		.kind = STR("adjustment"),
 		.component_id = earning->component->component_id,
 		.amount_minor = earning->amount_minor,
-		.currency = paying_currency(p->ref, p->event->broker_ms),
+		.currency = company_currency_at(p->ref, p->event->broker_ms),
 		.plan_id = earning->plan->plan_id,
 		.has_plan_version = true,
 		.plan_version = earning->plan->version,
@@ -104,7 +104,7 @@ struct verdict on_reprice(const struct event *event, struct view *view, const st
 		return SKIP("other reference data applies");
 	if (!month_parse(reprice->period, &day) || day >= reference_open_day(ref))
 		return REJECT(REASON_BAD_FIELD, "/period");
-	if (!paying_currency(ref, event->broker_ms).ptr)
+	if (!company_currency_at(ref, event->broker_ms).ptr)
 		return REJECT(REASON_CURRENCY_UNSUPPORTED, "");
 	p.calendar = calendar_of_reprice(ref, event, day);
 	months = months_of(ref, day, day);

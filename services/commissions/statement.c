@@ -214,7 +214,7 @@ struct verdict on_close(const struct event *event, struct view *view, const stru
 		return REJECT(REASON_BAD_FIELD, "/period");
 	p.calendar = rules_of(ref)->close_calendar(ref, event, first_day);
 	statement.brought_minor = pay_before(&p, first_day)->carried_minor;
-	statement.currency = paying_currency(ref, event->broker_ms);
+	statement.currency = company_currency_at(ref, event->broker_ms);
 	if (rules_of(ref)->closes_windows(ref) && statement.currency.ptr &&
 	    first_day >= first_payable_day(ref) && windows_close(&p, first_day))
 		effects_keep_changes(out);

@@ -570,7 +570,7 @@ static void post_change(struct paying *p, const struct window_change *change, st
 		.kind = STR("adjustment"),
 		.component_id = arena_str(arena, window->component_id),
 		.amount_minor = more_minor,
-		.currency = paying_currency(p->ref, time_ms),
+		.currency = company_currency_at(p->ref, time_ms),
 		.has_total = true,
 		.total = window->total_minor,
 		.reason = window->has_forfeited_minor || window->has_full_months

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/scoreboard/monitor.h"
 
-#include "common/base/limits.h"
 #include "common/domain/target.h"
 #include "services/scoreboard/budget.h"
 #include "services/shared/fold.h"

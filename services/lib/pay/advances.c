@@ -76,7 +76,7 @@ static void begin_table(const struct advances_export *e, const char *const *titl
                         unsigned amounts, struct table_writer *w)
 {
 	struct workbook_column *columns = arena_alloc(w->arena, count * sizeof(*columns));
-	unsigned decimals = currency_decimals(paying_currency(e->reference, e->run->time_ms));
+	unsigned decimals = currency_decimals(company_currency_at(e->reference, e->run->time_ms));
 
 	for (unsigned i = 0; i < count; i++)
 		columns[i] = (struct workbook_column){ str_from_c(titles[i]),
@@ -97,7 +97,7 @@ static void put_run(const struct advances_export *e, struct table_writer *w)
 
 	table_writer_text(w, e->run->run_id);
 	table_writer_text(w, period_str(&date));
-	table_writer_text(w, paying_currency(e->reference, e->run->time_ms));
+	table_writer_text(w, company_currency_at(e->reference, e->run->time_ms));
 }
 
 static void write_payments(const struct advances_export *e, struct table_writer *w)

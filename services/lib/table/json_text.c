@@ -1,25 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/lib/table/json_text.h"
 
-static void *json_alloc(void *arena, size_t size)
-{
-	return arena_alloc(arena, size);
-}
-
-static void *json_resize(void *arena, void *block, size_t size_now, size_t size)
-{
-	return arena_resize(arena, block, size_now, size);
-}
-
-static void json_free(void *arena, void *block)
-{
-	(void)arena;
-	(void)block;
-}
+#include "common/codec/message.h"
 
 yyjson_doc *json_parse(struct str text, struct arena *arena)
 {
-	yyjson_alc memory = { json_alloc, json_resize, json_free, arena };
+	yyjson_alc memory = parser_allocator(arena);
 	char *bytes = (char *)(uintptr_t)text.ptr; /* yyjson does not modify the input. */
 
 	return yyjson_read_opts(bytes, text.len, YYJSON_READ_BIGNUM_AS_RAW, &memory, NULL);
@@ -44,7 +30,7 @@ bool json_find_error(struct str text, struct json_syntax_error *out)
 
 struct str json_raw(yyjson_val *value, struct arena *arena)
 {
-	yyjson_alc memory = { json_alloc, json_resize, json_free, arena };
+	yyjson_alc memory = parser_allocator(arena);
 	size_t len = 0;
 	const char *text = value ? yyjson_val_write_opts(value, 0, &memory, &len, NULL) : NULL;
 

@@ -66,7 +66,7 @@ static struct rc make_event(const struct reference *ref, const struct adjust_req
 	event->reason = request->reason;
 	event->has_outside_draw = event->outside_draw = request->outside_draw;
 	event->commission_id = request->commission_id;
-	event->currency = arena_str(arena, paying_currency(ref, now_ms));
+	event->currency = arena_str(arena, company_currency_at(ref, now_ms));
 	if (!reference_knows_payee(ref, event->payee_id))
 		return rc_fail(RC_NOT_FOUND, "there is no person %.*s", STR_ARG(event->payee_id));
 	if (!event->currency.ptr)

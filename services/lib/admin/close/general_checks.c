@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "common/domain/money.h"
+#include "common/reference/employment.h"
 #include "services/commissions/advance.h"
 #include "services/lib/admin/close/closing.h"
 #include "services/lib/pay/used_fields.h"
@@ -151,19 +152,12 @@ static struct rc check_payouts(struct closing *c, unsigned first, struct query *
 
 /* ---- leavers ----------------------------------------------------------------- */
 
-static bool is_active(const struct reference *ref, struct str payee_id, int64_t at_ms)
-{
-	struct pay_terms terms;
-
-	return reference_terms(ref, payee_id, at_ms, &terms) != REASON_PAYEE_UNKNOWN;
-}
-
 /* Somebody who starts or returns later can still earn enough to cover a debt. */
 static bool has_left(const struct closing *c, struct str payee_id)
 {
 	const struct reference *ref = &c->snapshot->reference;
 
-	return !is_active(ref, payee_id, c->month_end_ms) &&
+	return !employed_at(ref, payee_id, c->month_end_ms) &&
 	       reference_person_last_ms(ref, payee_id, INT64_MAX - 1) < c->month_end_ms;
 }
 
@@ -212,8 +206,8 @@ static struct rc check_guarantees(struct closing *c, struct str payee_id, struct
 		day = period_first_day(PERIOD_MONTH, day - 1);
 		last_ms = reference_month_end_ms(ref, day) - 1;
 		draw = statement_draw(ref, payee_id, day);
-		if (!draw || draw->recoverable || is_active(ref, payee_id, last_ms) ||
-		    !is_active(&previous, payee_id, last_ms))
+		if (!draw || draw->recoverable || employed_at(ref, payee_id, last_ms) ||
+		    !employed_at(&previous, payee_id, last_ms))
 			continue;
 		statement = query_month(q, true, payee_id, day);
 		TRY(query_run(q));

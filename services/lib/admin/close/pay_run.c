@@ -84,8 +84,8 @@ static struct rc find_run(struct running *r)
 	if (known)
 		record_copy(&payroll_advanced_type, known, run, r->session->memory);
 	r->result->paid = r->result->paid_before = known != NULL;
-	r->result->currency =
-		arena_str(r->session->memory, paying_currency(&snapshot->reference, run->time_ms));
+	r->result->currency = arena_str(r->session->memory,
+	                                company_currency_at(&snapshot->reference, run->time_ms));
 	r->open_day = reference_open_day(&snapshot->reference);
 	r->current_day =
 		period_first_day(PERIOD_MONTH, business_day(&snapshot->reference, run->time_ms));
