@@ -7,33 +7,23 @@
 #include "services/dashboard/finance/operation.h"
 #include "services/lib/admin/audit/trail.h"
 
-static struct rc respond(struct operation *op, struct audit_trail *trail)
-{
-	const struct operation_request *request = op->request;
-	struct buf file = { .arena = &op->arena };
-
-	TRY(audit_trail_read(trail, &op->session));
-	if (request->format == FORMAT_JSON) {
-		audit_trail_put_json(trail, request->audit.from, request->audit.count, &op->json);
-		return OK;
-	}
-	TRY(audit_trail_export(trail, request->format == FORMAT_XLSX, &op->arena, &file));
-	op->file = buf_str(&file);
-	return OK;
-}
-
 static struct rc run_query(struct operation *op)
 {
 	const struct audit_query *query = &op->request->audit;
 	struct audit_filter filter = { query->since_ms, query->until_ms, str_from_c(query->actor),
 		                       str_from_c(query->action) };
-	struct audit_trail trail;
-	struct rc rc;
+	struct audit_trail trail __attribute__((cleanup(audit_trail_release)));
+	struct buf file = { .arena = &op->arena };
 
 	audit_trail_init(&trail, &filter);
-	rc = respond(op, &trail);
-	audit_trail_release(&trail);
-	return rc;
+	TRY(audit_trail_read(&trail, &op->session));
+	if (op->request->format == FORMAT_JSON) {
+		audit_trail_put_json(&trail, query->from, query->count, &op->json);
+		return OK;
+	}
+	TRY(audit_trail_export(&trail, op->request->format == FORMAT_XLSX, &op->arena, &file));
+	op->file = buf_str(&file);
+	return OK;
 }
 
 struct rc view_audit(struct view *v)

@@ -155,10 +155,8 @@ static void put_template(struct view *v, const struct page_file *file, struct st
 }
 
 /* The build embeds deploy/examples/plans among the page's files. */
-static void put_templates(struct view *v)
+static void put_templates(struct view *v, const struct company_defined *company)
 {
-	const struct company_defined *company = reference_company(v->reference, v->now_ms);
-
 	json_put_open(&v->json, "templates", '[');
 	for (const struct page_file *file = page_files; company && file->path; file++)
 		if (str_ends(str_from_c(file->path), STR(".csv")))
@@ -180,6 +178,6 @@ struct rc view_plan_editor(struct view *v)
 	put_scores(v);
 	put_quota_measures(v);
 	put_drafts(v);
-	put_templates(v);
+	put_templates(v, company);
 	return OK;
 }

@@ -4,7 +4,7 @@
 #include "services/dashboard/messages/response_messages.h"
 
 /* These columns of plans and scorecards contain our own words. */
-#define KEYWORD_COLUMNS "for,lines,counts,window,paid,mode,scope,period,measure,of"
+#define KEYWORD_COLUMNS "for lines counts window paid mode scope period measure of"
 
 static struct str value_text(struct operation *op, const char *kind,
                              const struct field_change *field, struct str value,
@@ -38,11 +38,6 @@ static void put_field(struct operation *op, const char *kind, const struct field
 	json_close(j, '}');
 }
 
-static bool has_keywords(struct str column)
-{
-	return str_word_index(STR(KEYWORD_COLUMNS), ',', column) >= 0;
-}
-
 static void put_rows(struct operation *op, const struct record_table *table)
 {
 	bool shown[RECORD_MAX_COLUMNS] = { false };
@@ -57,8 +52,8 @@ static void put_rows(struct operation *op, const struct record_table *table)
 		for (unsigned k = 0; k < table->column_count; k++) {
 			struct field_change cell = { .path = table->columns[k],
 				                     .after = table->lines[i][k],
-				                     .is_keyword =
-				                             has_keywords(table->columns[k]) };
+				                     .is_keyword = word_list_has(
+							     KEYWORD_COLUMNS, table->columns[k]) };
 
 			if (shown[k])
 				put_field(op, table->kind->word, &cell);

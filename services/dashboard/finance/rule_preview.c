@@ -138,9 +138,7 @@ struct rc view_rule_preview(struct view *v)
 	if (is_active && reference_periods(v->reference) >> period & 1)
 		TRY(find_scopes(v, &p, &scopes, &complete));
 	p.company = query_aggregates(v->query, STR("company"), STR("all"), p.scope.period);
-	for (unsigned i = 0; i < scopes.count; i++) {
-		struct candidate *scope = (struct candidate *)scopes.items + i;
-
+	FOR_EACH_IN_MAP (struct candidate, scope, scopes) {
 		if (kpi_id.ptr)
 			scope->series = QUERY_RECORD(v->query, kpi_series,
 			                             KEY(KEY_KPI, kpi_id, p.rule.kind, scope->id));

@@ -111,12 +111,9 @@ struct rc view_index(struct view *v)
 	json_put_text(&v->json, "service", "tallyworks");
 	json_put_text(&v->json, "version", TALLY_VERSION);
 	json_put_open(&v->json, "paths", '[');
-	for (unsigned i = 0; route_path(i); i++) {
-		struct str path = arena_printf(v->arena, "/api/v1%s%s", route_path(i)[0] ? "/" : "",
-		                               route_path(i));
-
-		json_str(&v->json, path);
-	}
+	for (unsigned i = 0; route_path(i); i++)
+		json_str(&v->json, arena_printf(v->arena, "/api/v1%s%s",
+		                                route_path(i)[0] ? "/" : "", route_path(i)));
 	json_close(&v->json, ']');
 	put_user(v);
 	put_units(v);

@@ -67,3 +67,11 @@ struct rc scope_ids_read(struct view *v, struct str kind, unsigned sources, stru
 	*out = (struct scope_ids){ ids.items, ids.count, complete };
 	return OK;
 }
+
+void scope_ids_put_heading(struct view *v, const struct scope_ids *ids, unsigned total)
+{
+	json_put_str(&v->json, "kind", v->route->kind);
+	json_put_str(&v->json, "period", v->route->period);
+	json_put_i64(&v->json, "total", total);
+	json_put_bool(&v->json, "complete", ids->complete);
+}

@@ -54,10 +54,9 @@ struct rc view_lead_history(struct view *v)
 	}
 	TRY(query_run(v->query));
 	json_put_open(&v->json, "rows", '[');
-	history = leads.items;
-	for (unsigned i = 0; i < leads.count; i++)
-		if (history[i].customer)
-			put_history(v, &history[i]);
+	FOR_EACH_IN_MAP (const struct lead_history, listed, leads)
+		if (listed->customer)
+			put_history(v, listed);
 	json_close(&v->json, ']');
 	return OK;
 }

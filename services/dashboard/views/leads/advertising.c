@@ -84,10 +84,7 @@ struct rc view_advertisers(struct view *v)
 			rows[count++] = rows[i];
 	}
 	SORT_N(rows, count, compare_spend);
-	json_put_str(&v->json, "kind", r->kind);
-	json_put_str(&v->json, "period", r->period);
-	json_put_i64(&v->json, "total", count);
-	json_put_bool(&v->json, "complete", ids.complete);
+	scope_ids_put_heading(v, &ids, count);
 	for (int64_t i = view_open_rows(v); i < view_page_end(v, count); i++) {
 		json_open(&v->json, '{');
 		view_put_id(v, r->kind, rows[i].id);

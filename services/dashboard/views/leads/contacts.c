@@ -9,10 +9,8 @@
 /* Copies one list of the document, adding the names of channels and campaigns. */
 static void put_list(struct view *v, yyjson_val *history, const char *name)
 {
-	yyjson_val *rows = yyjson_obj_get(history, name);
-
 	json_put_open(&v->json, name, '[');
-	FOR_EACH_ELEMENT (row, rows) {
+	FOR_EACH_ELEMENT (row, yyjson_obj_get(history, name)) {
 		json_open(&v->json, '{');
 		view_put_members_except(v, row, "");
 		view_called(v, "channel_name", STR("channel"), json_text_at(row, "channel_id"));

@@ -138,10 +138,7 @@ struct rc view_costs(struct view *v)
 			rows[count++] = row;
 	}
 	SORT_N(rows, count, compare_costs);
-	json_put_str(&v->json, "kind", v->route->kind);
-	json_put_str(&v->json, "period", v->route->period);
-	json_put_i64(&v->json, "total", count);
-	json_put_bool(&v->json, "complete", ids.complete);
+	scope_ids_put_heading(v, &ids, count);
 	for (int64_t i = view_open_rows(v); i < view_page_end(v, count); i++) {
 		json_open(&v->json, '{');
 		put_heading(v, &rows[i]);

@@ -77,12 +77,9 @@ static void put_owners(struct view *v, struct id_map *workloads)
 {
 	const struct workload *owners;
 
-	FOR_EACH (const struct open_lead, lead, v->caches->open_leads) {
-		const struct ownership *owner = &lead->owner;
-
-		if (view_includes(v, owner))
-			((struct workload *)id_map_get(workloads, owner->payee_id))->total++;
-	}
+	FOR_EACH (const struct open_lead, lead, v->caches->open_leads)
+		if (view_includes(v, &lead->owner))
+			((struct workload *)id_map_get(workloads, lead->owner.payee_id))->total++;
 	owners = id_map_sort(workloads, compare_workloads);
 	json_put_open(&v->json, "owners", '[');
 	for (unsigned i = 0; i < workloads->count && i < MAX_OWNERS; i++) {

@@ -19,13 +19,6 @@ struct lift_row {
 	const struct lift_group *treatment, *control;
 };
 
-static struct lift_row query_campaign(struct view *v, struct str id)
-{
-	return (struct lift_row){ .id = id,
-		                  .campaign =
-		                          QUERY_RECORD(v->query, campaign, KEY(KEY_CAMPAIGN, id)) };
-}
-
 static void query_groups(struct view *v, struct lift_row *row)
 {
 	row->treatment =
@@ -163,7 +156,10 @@ static struct rc put_variants(struct view *v, const struct lift_row *row,
 
 struct rc view_lift(struct view *v)
 {
-	struct lift_row row = query_campaign(v, v->route->id);
+	struct lift_row row = {
+		.id = v->route->id,
+		.campaign = QUERY_RECORD(v->query, campaign, KEY(KEY_CAMPAIGN, v->route->id)),
+	};
 	const struct redis_answer *variants = query_range(v->query, KEY(KEY_VARIANTS, row.id), 0,
 	                                                  MAX_VARIANTS + 1, RANGE_ASCENDING);
 
@@ -200,7 +196,7 @@ struct rc view_lifts(struct view *v)
 	for (unsigned i = 0; i < imported->count; i++)
 		id_map_get(&all, imported->items[i].text);
 	FOR_EACH_IN_MAP (struct lift_row, row, all)
-		*row = query_campaign(v, row->id);
+		row->campaign = QUERY_RECORD(v->query, campaign, KEY(KEY_CAMPAIGN, row->id));
 	TRY(query_run(v->query));
 	rows = id_map_sort(&all, newest_first);
 	for (unsigned i = 0; i < all.count; i++)

@@ -41,23 +41,18 @@ static bool put_worker(struct view *v, const struct worker *worker)
 	return strcmp(state, "well") == 0 || (group && group->unused);
 }
 
-/* The count is null if dead letters are not enabled or not counted yet. */
-static void put_dead_letters(struct view *v)
-{
-	int64_t open = v->refused ? refused_open(v->refused, v->arena) : -1;
-
-	json_put_i64_or_null(&v->json, "refused", open >= 0, open);
-}
-
 struct rc view_health(struct view *v)
 {
 	bool healthy = true;
+	int64_t open;
 
 	json_put_open(&v->json, "workers", '[');
 	for (int i = 0; workers[i]; i++)
 		healthy &= put_worker(v, workers[i]);
 	json_close(&v->json, ']');
 	json_put_bool(&v->json, "well", healthy);
-	put_dead_letters(v);
+	/* The count is null if dead letters are not enabled or not counted yet. */
+	open = v->refused ? refused_open(v->refused, v->arena) : -1;
+	json_put_i64_or_null(&v->json, "refused", open >= 0, open);
 	return OK;
 }

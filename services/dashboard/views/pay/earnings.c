@@ -246,12 +246,9 @@ static struct rc put_earnings(struct view *v, struct close_preview *preview)
 
 struct rc view_earnings(struct view *v)
 {
-	struct close_preview preview = { 0 };
-	struct rc rc;
+	struct close_preview preview __attribute__((cleanup(close_preview_release))) = { 0 };
 
 	if (v->snapshot->loaded && !reference_knows_payee(v->reference, v->route->id))
 		return view_unknown_payee(v);
-	rc = put_earnings(v, &preview);
-	close_preview_release(&preview);
-	return rc;
+	return put_earnings(v, &preview);
 }

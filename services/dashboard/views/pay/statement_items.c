@@ -149,8 +149,9 @@ static void include_new_lines(struct statement_issued *s, int64_t payable_minor)
 	s->settled_minor = s->brought_minor + payable_minor - s->advanced_minor;
 }
 
-static struct rc put_statement(struct view *v, struct close_preview *preview)
+static struct rc put_statement(struct view *v)
 {
+	struct close_preview preview __attribute__((cleanup(close_preview_release))) = { 0 };
 	const struct route *r = v->route;
 	struct statement_items list = { .view = v, .items = view_sorter(v, SORT_ASCENDING) };
 	struct key_spec key = KEY(KEY_LINES, r->id, r->period);
@@ -163,7 +164,7 @@ static struct rc put_statement(struct view *v, struct close_preview *preview)
 		return OK;
 	if (r->first_day >= reference_open_day(v->reference)) {
 		TRY(statement_read_or_preview(v->query, v->snapshot, &v->caches->awards, r->id,
-		                              r->first_day, preview, &pay));
+		                              r->first_day, &preview, &pay));
 	} else {
 		TRY(statement_read(v->query, r->id, r->first_day, &pay));
 		if (!pay.issued)
@@ -189,12 +190,7 @@ static struct rc put_statement(struct view *v, struct close_preview *preview)
 
 struct rc view_statement_items(struct view *v)
 {
-	struct close_preview preview = { 0 };
-	struct rc rc;
-
 	if (!reference_knows_payee(v->reference, v->route->id))
 		return view_unknown_payee(v);
-	rc = put_statement(v, &preview);
-	close_preview_release(&preview);
-	return rc;
+	return put_statement(v);
 }

@@ -160,10 +160,7 @@ struct rc view_scopes(struct view *v)
 		                      KEY(KEY_SALES, r->kind, ids.items[i], r->period));
 	TRY(query_run(v->query));
 	count = rank_parts(parts, ids.count);
-	json_put_str(&v->json, "kind", r->kind);
-	json_put_str(&v->json, "period", r->period);
-	json_put_i64(&v->json, "total", count);
-	json_put_bool(&v->json, "complete", ids.complete);
+	scope_ids_put_heading(v, &ids, count);
 	for (int64_t i = view_open_rows(v); i < view_page_end(v, count); i++) {
 		put_part(v, r->kind, &parts[i]);
 		TRY(download_flush(v));

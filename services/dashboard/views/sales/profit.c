@@ -88,10 +88,7 @@ struct rc view_profit(struct view *v)
 		if (query_found(rows[i].sales))
 			rows[count++] = rows[i];
 	SORT_N(rows, count, highest_revenue_first);
-	json_put_str(&v->json, "kind", r->kind);
-	json_put_str(&v->json, "period", r->period);
-	json_put_i64(&v->json, "total", count);
-	json_put_bool(&v->json, "complete", ids.complete);
+	scope_ids_put_heading(v, &ids, count);
 	for (int64_t i = view_open_rows(v); i < view_page_end(v, count); i++) {
 		put_row(v, &rows[i]);
 		TRY(download_flush(v));

@@ -53,30 +53,22 @@ static void put_row(struct view *v, const struct segment_row *row, const struct 
 }
 
 /* Until the indexes are built, a segment that has only leads is found only if it is published. */
-static struct id_map list_segments(struct view *v, const struct scope_ids *found)
-{
-	struct str_list published = snapshot_ids(v->snapshot, STR("segment"), v->arena);
-	struct id_map segments = ID_MAP(struct segment_row, v->arena);
-
-	for (unsigned i = 0; i < found->count; i++)
-		id_map_get(&segments, found->items[i]);
-	for (unsigned i = 0; i < published.count; i++)
-		id_map_get(&segments, published.items[i]);
-	return segments;
-}
-
 struct rc view_segments(struct view *v)
 {
 	struct str period = v->route->period;
 	struct scope_ids ids;
 	const struct figures *company =
 		QUERY_RECORD(v->query, figures, KEY(KEY_SALES, STR("company"), STR("all"), period));
-	struct id_map segments;
+	struct str_list published = snapshot_ids(v->snapshot, STR("segment"), v->arena);
+	struct id_map segments = ID_MAP(struct segment_row, v->arena);
 	struct segment_row *rows;
 	unsigned count = 0;
 
 	TRY(scope_ids_read(v, STR("segment"), SCOPES_WITH_SALES | SCOPES_WITH_LEADS, &ids));
-	segments = list_segments(v, &ids);
+	for (unsigned i = 0; i < ids.count; i++)
+		id_map_get(&segments, ids.items[i]);
+	for (unsigned i = 0; i < published.count; i++)
+		id_map_get(&segments, published.items[i]);
 	rows = segments.items;
 	for (unsigned i = 0; i < segments.count; i++)
 		rows[i].totals = query_aggregates(v->query, STR("segment"), rows[i].id, period);

@@ -98,6 +98,7 @@ static struct rc put_exact_matches(struct view *v)
 		{ STR("customer"), KEY_HISTORY, NULL },
 	};
 	struct str id = v->route->typed, last_kind = { 0 };
+	const struct open_lead *lead;
 
 	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++)
 		keys[i].exists = query_integer(v->query, "EXISTS", KEY(keys[i].family, id));
@@ -110,14 +111,12 @@ static struct rc put_exact_matches(struct view *v)
 		open_row(v, keys[i].kind, id);
 		json_close(&v->json, '}');
 	}
-	FOR_EACH (const struct open_lead, lead, v->caches->open_leads) {
-		if (!str_eq(lead->lead_id, id))
-			continue;
+	lead = FIND_BY(v->caches->open_leads, lead_id, id);
+	if (lead) {
 		open_row(v, STR("lead"), id);
 		json_put_str(&v->json, "payee_id", lead->owner.payee_id);
 		view_called(v, "payee_name", STR("payee"), lead->owner.payee_id);
 		json_close(&v->json, '}');
-		break;
 	}
 	return OK;
 }
