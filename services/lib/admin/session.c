@@ -10,6 +10,7 @@
 #include "common/base/must.h"
 #include "common/host/archive_reader.h"
 #include "common/host/connection.h"
+#include "common/host/replay.h"
 #include "services/lib/admin/letter.h"
 #include "services/lib/query/query.h"
 #include "services/lib/query/snapshot.h"
@@ -224,6 +225,15 @@ struct rc session_spans(struct session *session, const struct fleet *fleet, stru
 {
 	*out = arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(**out));
 	return kafka_cluster_spans(session->cluster, fleet->topic, fleet->partitions, *out);
+}
+
+struct replay_options session_replay_options(const struct session *session,
+                                             const struct fleet *fleet, unsigned batch_records)
+{
+	return (struct replay_options){ .topic_prefix = str_from_c(session->config->topic_prefix),
+		                        .group_prefix = str_from_c(session->config->group_prefix),
+		                        .partitions = fleet->partitions,
+		                        .batch_records = batch_records };
 }
 
 struct rc session_read_through(const struct session *session, const char *topic, int32_t partition,

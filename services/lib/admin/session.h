@@ -28,6 +28,7 @@
 #include "services/lib/admin/audit_recorder.h"
 
 struct query;
+struct replay_options;
 
 struct session {
 	const struct config *config;
@@ -107,6 +108,9 @@ struct rc session_fleet(struct session *, const struct worker *, struct fleet *o
 
 /* Reads the offsets of each partition of the worker's input into the session's arena. */
 struct rc session_spans(struct session *, const struct fleet *, struct log_span **out);
+/* Returns the options for replaying the worker's input (common/host/replay.h). */
+struct replay_options session_replay_options(const struct session *, const struct fleet *,
+                                             unsigned batch_records);
 /* kafka_cluster_read_through(), with the patience that transaction.timeout.ms asks for. */
 struct rc session_read_through(const struct session *, const char *topic, int32_t partition,
                                struct log_span, record_fn *each, void *self);

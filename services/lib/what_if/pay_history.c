@@ -103,11 +103,7 @@ static struct rc replay_orders(struct run *r, struct reference_store *store)
 		                    .entry = on_order_entry,
 		                    .recall = read_archive,
 		                    .reference = read_reference };
-	struct replay_options settings = { .topic_prefix =
-		                                   str_from_c(session->config->topic_prefix),
-		                           .group_prefix =
-		                                   str_from_c(session->config->group_prefix),
-		                           .batch_records = BATCH_RECORDS };
+	struct replay_options settings;
 	struct log_span *spans;
 	struct fleet fleet;
 
@@ -119,7 +115,7 @@ static struct rc replay_orders(struct run *r, struct reference_store *store)
 		                                   fleet.partitions, session->memory, h->cursors));
 	}
 	TRY(session_spans(session, &fleet, &spans));
-	settings.partitions = fleet.partitions;
+	settings = session_replay_options(session, &fleet, BATCH_RECORDS);
 	r->orders = replay_new(&orders_worker, &settings, store, &sink);
 	for (r->partition = 0; r->partition < fleet.partitions; r->partition++)
 		TRY(replay_partition_log(r, fleet.topic, spans[r->partition].start));

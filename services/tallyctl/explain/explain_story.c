@@ -199,13 +199,7 @@ static struct rc read_reference(void *telling, struct reference_store *store)
 struct replay *explain_replay_new(struct explain *x, const struct fleet *fleet,
                                   const struct replay_sink *sink)
 {
-	const struct config *config = x->session->config;
-	struct replay_options how = {
-		.topic_prefix = str_from_c(config->topic_prefix),
-		.group_prefix = str_from_c(config->group_prefix),
-		.partitions = fleet->partitions,
-		.batch_records = 1,
-	};
+	struct replay_options how = session_replay_options(x->session, fleet, 1);
 
 	return replay_new(fleet->worker, &how, x->reference, sink);
 }

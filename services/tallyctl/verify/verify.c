@@ -195,16 +195,11 @@ struct rc audit_begin(struct audit *a, const struct replay_sink *sink)
 	struct verify *v = a->verify;
 	size_t count = (size_t)a->fleet->partitions;
 	struct log_span *spans = arena_alloc(&a->memory, count * sizeof(*spans));
-	struct replay_options how = {
-		.topic_prefix = str_from_c(v->session->config->topic_prefix),
-		.group_prefix = str_from_c(v->session->config->group_prefix),
-		.partitions = a->fleet->partitions,
-		.batch_records = BATCH_RECORDS,
-		.expire_months = v->session->config->lines_expire_months,
-	};
+	struct replay_options how = session_replay_options(v->session, a->fleet, BATCH_RECORDS);
 
 	TRY(reference_read(v->session, v->reference));
 	TRY(kafka_cluster_spans(v->session->cluster, a->fleet->topic, a->fleet->partitions, spans));
+	how.expire_months = v->session->config->lines_expire_months;
 	a->replay = replay_new(a->fleet->worker, &how, v->reference, sink);
 	for (int32_t p = 0; p < a->fleet->partitions; p++) {
 		a->at[p] = a->k[p].origin;

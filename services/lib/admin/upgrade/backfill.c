@@ -222,12 +222,7 @@ struct rc backfill_check(struct session *session, const struct fleet *fleet, int
 struct backfill *backfill_new(struct session *session, const struct fleet *fleet, int64_t from,
                               int64_t to)
 {
-	struct replay_options settings = { .topic_prefix =
-		                                   str_from_c(session->config->topic_prefix),
-		                           .group_prefix =
-		                                   str_from_c(session->config->group_prefix),
-		                           .partitions = fleet->partitions,
-		                           .batch_records = BATCH_RECORDS };
+	struct replay_options settings = session_replay_options(session, fleet, BATCH_RECORDS);
 	struct backfill *b;
 
 	if (!is_needed(fleet->worker, from, to))
