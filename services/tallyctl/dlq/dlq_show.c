@@ -105,7 +105,7 @@ static void value_text(struct showing *s, struct str value)
 		buf_printf(out, "    ... %zu more bytes: --json shows the whole value\n", left);
 }
 
-static void text(void *out, const struct dlq_record *record)
+static struct rc text(void *out, const struct dlq_record *record)
 {
 	struct showing *s = &(struct showing){ out, record->scratch };
 	const struct dead_letter *letter = record->letter;
@@ -121,6 +121,7 @@ static void text(void *out, const struct dlq_record *record)
 		LINE(s, "header:", letter->headers[i].name, STR(": "), letter->headers[i].value);
 	value_text(s, letter->value);
 	buf_put_char(out, '\n');
+	return OK;
 }
 
 const struct flag dlq_show_flags[] = {

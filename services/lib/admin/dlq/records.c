@@ -5,19 +5,6 @@
 #include "services/lib/admin/dlq/corrected.h"
 #include "services/lib/table/visible.h"
 
-struct visitor {
-	dlq_record_fn *each;
-	void *self;
-};
-
-static struct rc visit(void *self, const struct dlq_record *record)
-{
-	const struct visitor *v = self;
-
-	v->each(v->self, record);
-	return OK;
-}
-
 static int64_t choose(struct dlq *dlq, bool all, int64_t left)
 {
 	for (int32_t p = 0; p < dlq->fleet->partitions; p++)
@@ -31,9 +18,8 @@ static int64_t choose(struct dlq *dlq, bool all, int64_t left)
 }
 
 struct rc dlq_records_each(struct session *session, const struct dlq_selection *selection,
-                           dlq_record_fn *each, void *self)
+                           dlq_each *each, void *self)
 {
-	struct visitor v = { .each = each, .self = self };
 	struct fleet fleets[FLEETS_MOST];
 	int64_t left = selection->max_records;
 	unsigned count;
@@ -45,7 +31,7 @@ struct rc dlq_records_each(struct session *session, const struct dlq_selection *
 		TRY(dlq_read(&dlq, &selection->filter, !selection->with_redriven));
 		left = choose(&dlq, selection->with_redriven, left);
 		TRY(dlq_mark_chosen(&dlq, false));
-		TRY(dlq_visit_all(&dlq, visit, &v));
+		TRY(dlq_visit_all(&dlq, each, self));
 	}
 	return OK;
 }
@@ -78,7 +64,7 @@ static void rejection_json(struct json *j, struct arena *arena, const struct dea
 	json_put_i64(j, "replays", letter->replays);
 }
 
-static void record_json(void *j, const struct dlq_record *record)
+static struct rc record_json(void *j, const struct dlq_record *record)
 {
 	const struct dead_letter *letter = record->letter;
 	struct arena *arena = record->scratch;
@@ -104,6 +90,7 @@ static void record_json(void *j, const struct dlq_record *record)
 	}
 	json_close(j, ']');
 	json_close(j, '}');
+	return OK;
 }
 
 struct rc dlq_records_json(struct session *session, const struct dlq_selection *selection,

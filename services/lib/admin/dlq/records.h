@@ -15,9 +15,7 @@ struct dlq_selection {
 	bool with_redriven;
 };
 
-typedef void dlq_record_fn(void *self, const struct dlq_record *);
-struct rc dlq_records_each(struct session *, const struct dlq_selection *, dlq_record_fn *,
-                           void *self);
+struct rc dlq_records_each(struct session *, const struct dlq_selection *, dlq_each *, void *self);
 /* Appends the JSON document that both the CLI and the HTTP API return. */
 struct rc dlq_records_json(struct session *, const struct dlq_selection *, struct buf *out);
 
