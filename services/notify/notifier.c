@@ -35,7 +35,6 @@ struct subscriber {
 };
 
 struct notifier {
-	const struct config *config;
 	struct subscriber *subscribers, *subscribers_end;
 	struct session session;
 	struct reference_snapshot *snapshot;
@@ -181,7 +180,7 @@ static void check_units(const struct destination *d, const struct reference_snap
 
 static struct rc refresh_reference(struct notifier *n)
 {
-	const char *topic = connection_topic(n->config, "reference", &n->poll_memory);
+	const char *topic = connection_topic(n->session.config, "reference", &n->poll_memory);
 	struct reference_snapshot *previous = n->snapshot;
 	struct log_span span;
 
@@ -207,7 +206,7 @@ static struct rc read_partition(struct notifier *n, struct log_span span)
 		                               on_record, n, position);
 	/* The first read waits for open transactions, because they may hide old resolutions. */
 	TRY(kafka_cluster_read_through(n->topic.cluster, n->topic.name, n->partition, span,
-	                               n->config->transaction_timeout_ms, on_record, n));
+	                               n->session.config->transaction_timeout_ms, on_record, n));
 	*position = span.end;
 	return OK;
 }
@@ -368,7 +367,6 @@ struct rc notifier_new(const struct config *config, struct destination_list dest
 	struct notifier *n = memory_new(sizeof(*n));
 	struct rc rc;
 
-	n->config = config;
 	n->started_wall_ms = system_wall_ms();
 	n->progress_ms = system_now_ms();
 	arena_init(&n->memory, 4096);

@@ -33,7 +33,7 @@ static struct rc await_workers(struct session *session)
 		struct fleet group;
 
 		TRY(session_fleet(session, pipeline[i], &group));
-		TRY(progress_reach(session, &group, 1, deadline_ms));
+		TRY(progress_reach(session, &group, deadline_ms));
 	}
 	return OK;
 }

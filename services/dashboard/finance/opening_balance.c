@@ -23,7 +23,7 @@ static struct rc send_count(struct session *session, const struct balance_counte
 	TRY(audit_start(session->audit));
 	/* The dashboard's Kafka user already has the transactional IDs of adjustments. */
 	TRY(letter_post(session, &balances_worker, "adjust", &letter));
-	return progress_reach(session, &fleet, 1, progress_now_ms() + OPERATION_TIMEOUT_MS);
+	return progress_reach(session, &fleet, progress_now_ms() + OPERATION_TIMEOUT_MS);
 }
 
 static struct rc run_balance(struct operation *op)

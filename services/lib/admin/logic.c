@@ -11,28 +11,23 @@ struct rc logic_versions_read(struct session *session, const struct fleet *fleet
 {
 	size_t count = (size_t)fleet->partitions;
 	SCOPED_ARENA(arena, 4096);
-	struct rc rc;
+	struct committed *cursors = arena_alloc(&arena, count * sizeof(*cursors));
 
 	*out = (struct logic_versions){ .lowest = INT64_MAX, .highest = -1 };
-	struct committed *cursors = arena_alloc(&arena, count * sizeof(*cursors));
-	rc = progress_offsets(session, fleet, true, &arena, cursors);
-	for (size_t p = 0; p < count && rc_ok(rc); p++) {
+	TRY(progress_offsets(session, fleet, true, &arena, cursors));
+	for (size_t p = 0; p < count; p++) {
 		struct cursor_metadata metadata;
 
-		if (!cursors[p].exists || !cursor_metadata_parse(cursors[p].metadata, &metadata)) {
-			rc = rc_fail(RC_REFUSED,
-			             "shard %s/%zu has no committed offset of this worker: see "
-			             "tallyctl topics check",
-			             fleet->topic, p);
-			break;
-		}
+		if (!cursors[p].exists || !cursor_metadata_parse(cursors[p].metadata, &metadata))
+			return rc_fail(RC_REFUSED,
+			               "shard %s/%zu has no committed offset of this worker: see "
+			               "tallyctl topics check",
+			               fleet->topic, p);
 		out->first = metadata.first_logic;
-		if (metadata.logic < out->lowest)
-			out->lowest = metadata.logic;
-		if (metadata.logic > out->highest)
-			out->highest = metadata.logic;
+		out->lowest = MIN(out->lowest, metadata.logic);
+		out->highest = MAX(out->highest, metadata.logic);
 	}
-	return rc;
+	return OK;
 }
 
 struct rc logic_needs(struct session *session, const char *worker, int64_t version,

@@ -152,12 +152,8 @@ struct str progress_owner_text(const struct progress_row *row, struct arena *are
 
 static bool is_of_first_release(const struct fleet *fleet)
 {
-	static const char *const names[] = { "orders", "commissions", "scoreboard" };
-
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (strcmp(fleet->worker->name, names[i]) == 0)
-			return true;
-	return false;
+	return str_word_index(STR("orders|commissions|scoreboard"), '|',
+	                      str_from_c(fleet->worker->name)) >= 0;
 }
 
 static void note_event(void *found, const struct message *message)
@@ -309,11 +305,10 @@ struct rc progress_await(struct session *session, const struct fleet *fleet, int
                          progress_test_fn *test, void *self)
 {
 	int64_t started_ms = progress_now_ms(), report_ms = started_ms + QUIET_WAIT_MS;
-	struct arena arena;
+	SCOPED_ARENA(arena, 65536);
 	bool done = false;
 	struct rc rc;
 
-	arena_init(&arena, 65536);
 	for (;;) {
 		rc = test(session, fleet, self, &arena, &done);
 		if ((rc_ok(rc) ? done : rc.code != RC_TRY_AGAIN) || !progress_wait(until_ms))
@@ -322,7 +317,6 @@ struct rc progress_await(struct session *session, const struct fleet *fleet, int
 		if (report_ms < until_ms && progress_now_ms() >= report_ms)
 			report_ms = report_wait(session, fleet, started_ms);
 	}
-	arena_release(&arena);
 	if (!rc_ok(rc) || done)
 		return rc;
 	if (until_ms && report_ms != INT64_MAX) /* A deadline of 0 asks for one silent test. */
@@ -362,17 +356,12 @@ static struct rc has_caught_up(struct session *session, const struct fleet *flee
 	return OK;
 }
 
-struct rc progress_reach(struct session *session, const struct fleet *fleets, unsigned count,
-                         int64_t until_ms)
+struct rc progress_reach(struct session *session, const struct fleet *fleet, int64_t until_ms)
 {
-	for (unsigned i = 0; i < count; i++) {
-		struct target target = { .ends = arena_alloc(session->memory,
-			                                     (size_t)fleets[i].partitions *
-			                                             sizeof(int64_t)) };
+	int64_t *ends = arena_alloc(session->memory, (size_t)fleet->partitions * sizeof(*ends));
+	struct target target = { .ends = ends };
 
-		TRY(progress_await(session, &fleets[i], until_ms, has_caught_up, &target));
-	}
-	return OK;
+	return progress_await(session, fleet, until_ms, has_caught_up, &target);
 }
 
 /* Other failures are ignored, because a report needs fewer permissions than this check. */
@@ -387,9 +376,9 @@ void progress_warn_if_behind(struct session *session, const char *worker_names)
 		    !rc_ok(kafka_cluster_members(session->cluster, fleet.group, &members)) ||
 		    !rc_ok(progress_is_unused(session, &fleet, &unused)))
 			return;
-		if (unused || progress_reach(session, &fleet, 1,
-		                             members ? progress_now_ms() + QUIET_WAIT_MS : 0)
-		                              .code != RC_TRY_AGAIN)
+		if (unused ||
+		    progress_reach(session, &fleet, members ? progress_now_ms() + QUIET_WAIT_MS : 0)
+		                    .code != RC_TRY_AGAIN)
 			continue;
 		session_notify(session,
 		               "warning: tally-%s is behind, so this report may be incomplete: see "

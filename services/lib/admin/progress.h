@@ -80,9 +80,9 @@ struct rc progress_await(struct session *, const struct fleet *, int64_t until_m
 void progress_warn_if_behind(struct session *, const char *worker_names);
 #define PAY_WORKERS "orders commissions scoreboard"
 
-/* Until all that lies in these inputs now is in Redis; until_ms as of progress_now_ms().
+/* Until all that lies in this input now is in Redis; until_ms as of progress_now_ms().
  * RC_TRY_AGAIN: the time is over. */
-struct rc progress_reach(struct session *, const struct fleet *, unsigned count, int64_t until_ms);
+struct rc progress_reach(struct session *, const struct fleet *, int64_t until_ms);
 
 /* Sleeps a little between two looks; false: the time is over. */
 bool progress_wait(int64_t until_ms);

@@ -254,17 +254,14 @@ static struct rc add_unposted_pay(struct payouts *p)
 /* A single month is based on its real statement, which can include earnings of other months. */
 static struct rc start_from_statement(struct payouts *p)
 {
-	struct account *accounts;
-
 	p->calibrating = true;
 	TRY(close_scenario(p, SCENARIO_CURRENT));
 	p->calibrating = false;
-	accounts = p->accounts.items;
-	for (unsigned i = 0; i < p->accounts.count; i++) {
-		const struct what_if_payee *payee = id_map_find(p->payees, accounts[i].payee_id);
+	FOR_EACH_IN_MAP (struct account, account, p->accounts) {
+		const struct what_if_payee *payee = id_map_find(p->payees, account->payee_id);
 
-		accounts[i].other_minor = accounts[i].first_month->payable_minor -
-		                          (payee ? payee->earned_minor[SCENARIO_CURRENT] : 0);
+		account->other_minor = account->first_month->payable_minor -
+		                       (payee ? payee->earned_minor[SCENARIO_CURRENT] : 0);
 	}
 	return add_unposted_pay(p);
 }

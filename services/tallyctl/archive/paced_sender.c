@@ -110,5 +110,5 @@ struct rc paced_sender_finish(struct paced_sender *s)
 	if (s->sequence == 0)
 		return OK;
 	TRY(send_waiting(s));
-	return progress_reach(s->session, s->fleet, 1, progress_now_ms() + STALL_TIMEOUT_MS);
+	return progress_reach(s->session, s->fleet, progress_now_ms() + STALL_TIMEOUT_MS);
 }

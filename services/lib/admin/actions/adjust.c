@@ -215,7 +215,7 @@ static struct rc send_event(struct session *session, const struct adjust_request
 		return OK;
 	TRY(session_fleet(session, &commissions_worker, &commissions));
 	TRY(rc_within(
-		progress_reach(session, &commissions, 1, progress_now_ms() + request->timeout_ms),
+		progress_reach(session, &commissions, progress_now_ms() + request->timeout_ms),
 		"sent as adjustment %.*s, but not processed yet", STR_ARG(id)));
 	TRY(find_posted(session, out));
 	if (!out->posted_month.ptr)

@@ -58,7 +58,7 @@ static struct rc read_current(struct session *session,
 
 	*out = QUERY_RECORD(&query, campaign, KEY(KEY_CAMPAIGN, request->campaign_id));
 	TRY(session_fleet(session, &campaigns_worker, &fleet));
-	TRY(progress_reach(session, &fleet, 1, progress_now_ms() + request->timeout_ms));
+	TRY(progress_reach(session, &fleet, progress_now_ms() + request->timeout_ms));
 	TRY(query_run(&query));
 	if (!query_found(*out))
 		return rc_fail(RC_NOT_FOUND, "there is no campaign %.*s",

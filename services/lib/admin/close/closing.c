@@ -106,5 +106,5 @@ struct rc closing_wait(struct closing *c, const char *worker)
 
 	if (fleet)
 		TRY(progress_is_unused(c->session, fleet, &unused));
-	return unused ? OK : progress_reach(c->session, fleet, 1, c->deadline_ms);
+	return unused ? OK : progress_reach(c->session, fleet, c->deadline_ms);
 }

@@ -48,7 +48,7 @@ static struct rc try_read(struct session *session, const struct fleet *fleet, vo
 
 	(void)scratch;
 	*done = true;
-	TRY(progress_reach(session, fleet, 1, r->closing->deadline_ms));
+	TRY(progress_reach(session, fleet, r->closing->deadline_ms));
 	return r->read(r->closing, r->out);
 }
 

@@ -137,7 +137,6 @@ static struct rc compare_prizes(const struct award_check *k, struct str contest_
 	struct query q = session_query(c->session);
 	struct id_map by_entrant = ID_MAP(struct id_sum, q.arena);
 	struct str period = period_str(&ending->period), kind;
-	const struct id_sum *entrants;
 	const struct contest *paid;
 
 	if (!defined)
@@ -147,8 +146,7 @@ static struct rc compare_prizes(const struct award_check *k, struct str contest_
 	add_prizes(&by_entrant, paid, -1);
 	add_prizes(&by_entrant, new_result(k, &contest_entity, contest_id, period), 1);
 	kind = str_eq_c(defined->entrants, "teams") ? STR("team") : STR("payee");
-	entrants = by_entrant.items;
-	FOR_EACH_N (const struct id_sum, entrant, entrants, by_entrant.count)
+	FOR_EACH_IN_MAP (const struct id_sum, entrant, by_entrant)
 		if (entrant->amount_minor && !is_settled(k, contest_id, period, kind, entrant->id))
 			ADD_ISSUE(c, CLOSE_CHANGED_AWARD, entrant->id, entrant->amount_minor,
 			          "is not posted for %s, whose place in contest %.*s of %.*s "

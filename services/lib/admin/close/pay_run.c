@@ -197,7 +197,7 @@ static struct rc read_advances(struct running *r)
 	int64_t until_ms = progress_now_ms() + r->request->timeout_ms;
 
 	if (!r->result->paid_before)
-		TRY(progress_reach(r->session, &r->commissions, 1, until_ms));
+		TRY(progress_reach(r->session, &r->commissions, until_ms));
 	return progress_await(r->session, &r->commissions, until_ms, try_read_advances, r->result);
 }
 

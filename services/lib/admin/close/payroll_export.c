@@ -17,7 +17,7 @@ static struct rc read_or_wait(struct session *session, const struct reference_sn
 	TRY(payroll_check_closed(snapshot, request->first_day));
 	TRY(session_fleet(session, &commissions_worker, &commissions));
 	TRY(rc_within(
-		progress_reach(session, &commissions, 1, progress_now_ms() + request->timeout_ms),
+		progress_reach(session, &commissions, progress_now_ms() + request->timeout_ms),
 		"statements are missing in Redis"));
 	return payroll_read(&q, snapshot, request->first_day, request->partners, out);
 }

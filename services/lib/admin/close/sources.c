@@ -227,12 +227,9 @@ static struct rc read_partition(struct source_search *s, struct log_span span)
 	if (span.start < span.end)
 		TRY(session_read_through(session, s->fleet->topic, s->partition, span, note_event,
 		                         s));
-	for (unsigned done = 0; done < s->orders.count; done += ORDERS_PER_READ) {
-		unsigned left = s->orders.count - done;
-
+	for (unsigned done = 0; done < s->orders.count; done += ORDERS_PER_READ)
 		TRY(add_orders(s, (const struct order_origins *)s->orders.items + done,
-		               MIN(left, ORDERS_PER_READ)));
-	}
+		               MIN(s->orders.count - done, ORDERS_PER_READ)));
 	return OK;
 }
 

@@ -171,9 +171,8 @@ static struct rc add_other_orders(struct closing *c)
 
 	FOR_EACH_N (const struct statement_issued, s, c->preview.statements,
 	            c->preview.statement_count) {
-		for (uint32_t k = 0; k < s->lines.count; k++) {
-			if (!id_map_find(&c->write_offs->component_ids,
-			                 s->lines.items[k].component_id))
+		FOR_EACH (const struct statement_issued_line, line, s->lines) {
+			if (!id_map_find(&c->write_offs->component_ids, line->component_id))
 				continue;
 			id_map_get(&keys,
 			           key_name(KEY(KEY_LINES, s->payee_id, c->month), keys.arena));

@@ -13,8 +13,8 @@ struct rc correction_wait(struct session *session, int64_t timeout_ms)
 
 	TRY(session_fleet(session, &orders_worker, &orders));
 	TRY(session_fleet(session, &commissions_worker, &commissions));
-	TRY(progress_reach(session, &orders, 1, deadline_ms));
-	return progress_reach(session, &commissions, 1, deadline_ms);
+	TRY(progress_reach(session, &orders, deadline_ms));
+	return progress_reach(session, &commissions, deadline_ms);
 }
 
 struct rc correction_preview_new(struct session *session, int64_t timeout_ms,

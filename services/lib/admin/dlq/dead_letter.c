@@ -84,11 +84,8 @@ bool dead_letter_decode(const struct dead_letter *letter, struct arena *arena, s
 static struct str id_in(yyjson_val *data, const struct worker *worker, struct str type)
 {
 	const struct input *in = input_find(worker->inputs, type);
-	yyjson_val *id = in ? yyjson_obj_getn(data, in->data->fields[0].name.ptr,
-	                                      in->data->fields[0].name.len)
-	                    : NULL;
 
-	return json_text_of(id);
+	return in ? json_text_at(data, in->data->fields[0].name.ptr) : str_of(NULL, 0);
 }
 
 struct str dead_letter_own_key(const struct dead_letter *letter, const struct worker *worker,

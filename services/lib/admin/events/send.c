@@ -260,7 +260,7 @@ static struct rc prepare_outcomes(struct sender *s)
 
 		if (!route->count)
 			continue;
-		TRY(progress_reach(s->session, &route->fleet, 1, deadline_ms));
+		TRY(progress_reach(s->session, &route->fleet, deadline_ms));
 		TRY(simulate_events(s->session, route, s->store, &s->stock));
 		TRY(outcomes_prepare(s->session, route));
 	}
@@ -275,7 +275,7 @@ static struct rc await_outcomes(struct sender *s)
 	for (unsigned n = 0; workers[n]; n++) {
 		if (!result->routes[n].count)
 			continue;
-		TRY(progress_reach(s->session, &result->routes[n].fleet, 1, deadline_ms));
+		TRY(progress_reach(s->session, &result->routes[n].fleet, deadline_ms));
 		TRY(outcomes_read(s->session, &result->routes[n]));
 	}
 	for (unsigned i = 0; i < result->events; i++)

@@ -58,7 +58,7 @@ static struct rc wait_for_workers(struct session *session, bool has_closed, int6
 
 	for (unsigned i = 0; pipeline[i] && (!i || has_closed); i++) {
 		TRY(session_fleet(session, pipeline[i], &fleet));
-		TRY(progress_reach(session, &fleet, 1, deadline_ms));
+		TRY(progress_reach(session, &fleet, deadline_ms));
 	}
 	return OK;
 }

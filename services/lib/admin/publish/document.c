@@ -25,7 +25,6 @@ void document_init(struct document *document)
 	struct files *files = memory_new(sizeof(*files));
 
 	*document = (struct document){ .files = files };
-	*files = (struct files){ .count = 0 };
 	files->last = &files->first;
 	table_init(&files->ids);
 	arena_init(&document->memory, 65536);

@@ -252,9 +252,7 @@ static bool check_attributes(const struct check *c, const struct definition *pla
 static void check_example(const struct check *c, const struct plan_defined_example *example)
 {
 	for (uint32_t i = 0; i < example->events.count; i++) {
-		const struct value_map *facts = &example->events.items[i].facts;
-
-		FOR_EACH (const struct map_entry, value, *facts) {
+		FOR_EACH (const struct map_entry, value, example->events.items[i].facts) {
 			const struct plan_fact *fact = plan_fact_find(value->name);
 			const char *error =
 				"an example can state only single values of an order's facts";

@@ -140,14 +140,11 @@ struct field_changes field_changes_of(const struct record_table *table, const vo
 	c.is_after = false;
 	add_record(&c, table->kind->defined_type, before, STR(""));
 	changes.items = arena_alloc(arena, c.values.count * sizeof(*changes.items));
-	for (unsigned i = 0; i < c.values.count; i++) {
-		const struct field_change *value = (struct field_change *)c.values.items + i;
-
+	FOR_EACH_IN_MAP (const struct field_change, value, c.values)
 		if (!str_eq(value->before, value->after))
 			changes.items[changes.count++] = (struct field_change){
 				arena_str(arena, value->path), arena_str(arena, value->before),
 				arena_str(arena, value->after), value->is_keyword
 			};
-	}
 	return changes;
 }

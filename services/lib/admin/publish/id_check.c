@@ -34,15 +34,14 @@ static struct str normalize(struct str id, struct arena *memory)
 /* A long number can come from a spreadsheet only if its excess digits are zeros. */
 static bool can_be_changed(struct str id)
 {
-	size_t zeros = 0, digits = 0;
+	size_t zeros = 0;
 
 	for (size_t i = 0; i < id.len; i++) {
 		if (id.ptr[i] < '0' || id.ptr[i] > '9')
 			return true;
 		zeros = id.ptr[i] == '0' ? zeros + 1 : 0;
-		digits++;
 	}
-	return digits <= DIGITS_KEPT || zeros >= digits - DIGITS_KEPT;
+	return id.len <= DIGITS_KEPT || zeros >= id.len - DIGITS_KEPT;
 }
 
 static void add_missing(void *self, struct str id)

@@ -127,12 +127,10 @@ static bool managers_differ(const struct order *stored, const struct order *now,
 		if (!before || !same_terms(before, manager, units))
 			return true;
 	}
-	for (uint32_t i = 0; i < stored->managers.count; i++) {
-		struct str id = stored->managers.items[i].payee_id;
-
-		if (!record_split(&now->managers, id) && manages_any(stored, id))
+	FOR_EACH (const struct order_split, manager, stored->managers)
+		if (!record_split(&now->managers, manager->payee_id) &&
+		    manages_any(stored, manager->payee_id))
 			return true;
-	}
 	return false;
 }
 

@@ -51,10 +51,9 @@ static struct rc send_batch(struct build *b, bool is_last)
 		for (uint32_t at = 0; at < b->keys[p].count; at += INDEXING_MAX_KEYS) {
 			struct tallyworks_entities_indexed data = {
 				.keys = { .items = b->keys[p].items + at,
-				          .count = b->keys[p].count - at }
+				          .count = MIN(b->keys[p].count - at, INDEXING_MAX_KEYS) }
 			};
 
-			data.keys.count = MIN(data.keys.count, INDEXING_MAX_KEYS);
 			TRY(send_record(b->session, b->fleet, p, data));
 		}
 		b->keys[p] = (struct str_list){ 0 };
@@ -109,7 +108,7 @@ static struct rc send_all_keys(struct build *b, const struct worker_index *index
 		/* Until the worker has indexed a customer, an item can move to a key of its own. */
 		if (entity[1]) {
 			TRY(b->key_count ? send_batch(b, false) : OK);
-			TRY(progress_reach(b->session, fleet, 1, progress_now_ms() + b->wait_ms));
+			TRY(progress_reach(b->session, fleet, progress_now_ms() + b->wait_ms));
 		}
 	}
 	TRY(has_archive ? add_archived_orders(b) : OK);
@@ -153,7 +152,7 @@ struct rc index_build_run(struct session *session, const struct fleet *fleet, in
 
 	if (!index || version < index->since)
 		return OK;
-	TRY(progress_reach(session, fleet, 1, progress_now_ms() + wait_ms));
+	TRY(progress_reach(session, fleet, progress_now_ms() + wait_ms));
 	TRY(index_build_is_pending(session, fleet, &pending));
 	if (!pending)
 		return OK;
@@ -164,5 +163,5 @@ struct rc index_build_run(struct session *session, const struct fleet *fleet, in
 	rc = send_all_keys(&b, index);
 	arena_release(&b.batch);
 	TRY(rc_within(rc, "the indexes are not complete; run the command again"));
-	return progress_reach(session, fleet, 1, progress_now_ms() + wait_ms);
+	return progress_reach(session, fleet, progress_now_ms() + wait_ms);
 }

@@ -45,7 +45,7 @@ struct rc import_workers_wait(const struct import_context *context, const struct
 {
 	int64_t deadline_ms = progress_now_ms() + context->request->timeout_ms;
 
-	return progress_reach(context->session, fleet, 1, deadline_ms);
+	return progress_reach(context->session, fleet, deadline_ms);
 }
 
 /* A participant's results include exactly the orders that have already reached tally-leads. */
@@ -85,7 +85,7 @@ struct rc import_workers_wait_for_pay(struct import_context *context)
 	struct rc rc;
 
 	TRY(session_fleet(context->session, &commissions_worker, &commissions));
-	rc = progress_reach(context->session, &commissions, 1, progress_now_ms() + QUIET_WAIT_MS);
+	rc = progress_reach(context->session, &commissions, progress_now_ms() + QUIET_WAIT_MS);
 	if (rc.code != RC_TRY_AGAIN)
 		return rc;
 	IMPORT_WARN(context, "tally-commissions is behind, so the pay shown may be out of date");
