@@ -4,8 +4,14 @@
 #include <stdlib.h>
 
 #include "common/adapters/system_clock.h"
-#include "common/base/id_map.h"
 #include "services/dashboard/base/request.h"
+
+static int compare_units(const void *left, const void *right)
+{
+	const struct company_state_unit *a = left, *b = right;
+
+	return str_cmp(a->unit_id, b->unit_id);
+}
 
 static struct rc company_load(struct caches *caches, struct query *q, struct arena *memory)
 {
@@ -16,7 +22,7 @@ static struct rc company_load(struct caches *caches, struct query *q, struct are
 	caches->company = (struct company_state){ 0 };
 	TRY(query_run(q));
 	record_copy(&company_state_type, company, &caches->company, memory);
-	SORT(*units, id_map_by_id);
+	SORT(*units, compare_units);
 	return OK;
 }
 
@@ -26,7 +32,7 @@ struct str cache_unit_parent(const struct caches *caches, struct str unit_id)
 	const struct company_state_unit key = { .unit_id = unit_id }, *unit = NULL;
 
 	if (units->count)
-		unit = bsearch(&key, units->items, units->count, sizeof(key), id_map_by_id);
+		unit = bsearch(&key, units->items, units->count, sizeof(key), compare_units);
 	return unit ? unit->parent_id : str_of(NULL, 0);
 }
 
