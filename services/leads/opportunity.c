@@ -89,9 +89,10 @@ static struct verdict validate_opening(const struct event *event)
 		return REJECT(REASON_MISSING_FIELD, "/data/as_of");
 	TRY_VERDICT(
 		validate_close_date(opened->has_expected_close_day, opened->expected_close_day));
-	if (opened->has_as_of_ms)
-		TRY_VERDICT(event_check_stated_time(event, opened->as_of_ms, "/data/as_of",
-		                                    EARLIEST_EVENT_MS));
+	if (!opened->has_as_of_ms)
+		return APPLY;
+	TRY_VERDICT(
+		event_check_stated_time(event, opened->as_of_ms, "/data/as_of", EARLIEST_EVENT_MS));
 	if (!str_eq(opened->outcome, STR("won")) && !str_eq(opened->outcome, STR("lost")))
 		return APPLY;
 	if (!opened->has_closed_at_ms)

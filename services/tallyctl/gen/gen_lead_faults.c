@@ -67,7 +67,7 @@ static struct str invalid_event(struct gen_customer *c, const struct fault *faul
 		valid = gen_lead_event(s, "lead.returned", c->key, at_ms, NULL, data);
 		return gen_replace(s, valid, fault->find, fault->data);
 	}
-	while (strstr(data.ptr, "%l"))
+	while (data.ptr && strstr(data.ptr, "%l"))
 		data = gen_replace(s, data, "%l", c->lead_id);
 	return gen_lead_event(s, fault->type, fault->foreign ? "k-other" : c->key, at_ms,
 	                      fault->same_id ? c->created_id : NULL, data);

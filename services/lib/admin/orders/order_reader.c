@@ -59,11 +59,13 @@ static struct rc read_keys(struct session *session, const struct fleet *fleet,
 	const struct entity *entity = orders_entity();
 	struct redis_ask *asks = arena_alloc(arena, 2 * (size_t)count * sizeof(*asks));
 
-	for (unsigned i = 0; i < 2 * count; i++) {
-		struct str key[] = { i < count ? entity->prefix : entity->archive_prefix,
-			             ids[i % count] };
+	for (unsigned i = 0; i < count; i++) {
+		struct str document[] = { entity->prefix, ids[i] };
+		struct str archived[] = { entity->archive_prefix, ids[i] };
 
-		asks[i] = (struct redis_ask){ arena_join(arena, key, 2), REDIS_STRING };
+		asks[i] = (struct redis_ask){ arena_join(arena, document, 2), REDIS_STRING };
+		asks[count + i] =
+			(struct redis_ask){ arena_join(arena, archived, 2), REDIS_STRING };
 	}
 	return redis_admin_read(session->redis, str_from_c(fleet->worker->topic),
 	                        metas_out ? fleet->partitions : 0, metas_out, asks, 2 * count,
