@@ -183,14 +183,27 @@ static void find_ignored_fields(const struct upgrade *u, struct worker_status *s
 			u->session->memory);
 }
 
+/* A process that could not leave its group stays listed until its session expires. Its successor
+ * starts a rebalance, in which no partition has an owner, and which only live members complete. */
+static bool may_list_replaced_process(const struct group_state *group)
+{
+	FOR_EACH_N (const struct group_member, member, group->members, group->count)
+		if (is_older(member))
+			return !group->owners[0];
+	return false;
+}
+
 static struct rc read_members(struct session *session, const struct fleet *fleet, void *self,
                               struct arena *scratch, bool *done)
 {
 	struct worker_status *status = self;
+	int64_t until_ms = progress_now_ms() + REJOIN_MS;
 
 	(void)scratch;
-	TRY(kafka_cluster_group(session->cluster, fleet->group, fleet->topic, fleet->partitions,
-	                        session->memory, &status->group));
+	do {
+		TRY(kafka_cluster_group(session->cluster, fleet->group, fleet->topic,
+		                        fleet->partitions, session->memory, &status->group));
+	} while (may_list_replaced_process(&status->group) && progress_wait(until_ms));
 	/* If the check fails, the worker counts as used and its step remains listed. */
 	if (status->group.count || !rc_ok(progress_is_unused(session, fleet, &status->unused)))
 		status->unused = false;
