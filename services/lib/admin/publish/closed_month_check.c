@@ -33,7 +33,8 @@ static void add_warnings(struct reference_set *set, const struct reference_snaps
 		findings_warning(
 			&set->findings, STR(""),
 			"the change affects closed months that are not compared again (%.*s): "
-			"correct their prizes, pools, scores and draws with adjustments",
+			"correct their prizes, pools, scores and draws with adjustments outside "
+		        "the draw",
 			STR_ARG(buf_str(&others)));
 }
 
