@@ -80,6 +80,23 @@ def must_name_old_processes(place: Place) -> None:
     must(answer["dry_run"] and not answer["ordered"], f"{answer}")
 
 
+def check_killed_old_process(place: Place) -> None:
+    """Kafka still lists a killed process, which must not stop the upgrade."""
+    tallyctl(place, "topics", "create", "--partitions", "1")
+    member = ["kcat", "-b", place.brokers, "-X", "client.id=tallyworks", "-X",
+              "enable.auto.commit=false", "-X", "session.timeout.ms=6000", "-G",
+              f"{place.group_prefix}tallyworks-orders", place.topic("orders")]
+    with subprocess.Popen(member, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as old:
+        try:
+            ctl.eventually(lambda: "then restart" in tallyctl(place, "upgrade").stdout,
+                           "the old process is not named")
+            done = tallyctl(place, "upgrade", "--yes", check=False)
+            must(done.returncode == TRY_AGAIN, f"an old process runs: {done.stdout}")
+        finally:
+            old.kill()
+    must("is complete" in tallyctl(place, "upgrade", "--yes").stdout, "the upgrade is incomplete")
+
+
 def must_not_wait_for_ever(place: Place) -> None:
     """What was there at the call is enough, though more comes faster than anybody looks."""
     done = threading.Event()
@@ -136,6 +153,7 @@ def check_publication(stage: Stage, place: Place) -> None:
 # contract: ctl.logic
 def test() -> None:
     with Stage("logic") as stage:
+        check_killed_old_process(stage.place())
         place = ctl.prepare(stage)
         check_publication(stage, place)
         make_older(place)

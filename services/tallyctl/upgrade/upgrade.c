@@ -32,6 +32,7 @@
 #include "services/tallyctl/upgrade/upgrade_report.h"
 
 #define REJOIN_MS (60 * MS_PER_SECOND)
+#define EXPIRY_MARGIN_MS (2 * MS_PER_SECOND)
 #define WAIT_MS (5 * 60 * MS_PER_SECOND) /* for the shards of one worker */
 #define RECENT_MS (7 * MS_PER_DAY)
 
@@ -183,27 +184,14 @@ static void find_ignored_fields(const struct upgrade *u, struct worker_status *s
 			u->session->memory);
 }
 
-/* A process that could not leave its group stays listed until its session expires. Its successor
- * starts a rebalance, in which no partition has an owner, and which only live members complete. */
-static bool may_list_replaced_process(const struct group_state *group)
-{
-	FOR_EACH_N (const struct group_member, member, group->members, group->count)
-		if (is_older(member))
-			return !group->owners[0];
-	return false;
-}
-
 static struct rc read_members(struct session *session, const struct fleet *fleet, void *self,
                               struct arena *scratch, bool *done)
 {
 	struct worker_status *status = self;
-	int64_t until_ms = progress_now_ms() + REJOIN_MS;
 
 	(void)scratch;
-	do {
-		TRY(kafka_cluster_group(session->cluster, fleet->group, fleet->topic,
-		                        fleet->partitions, session->memory, &status->group));
-	} while (may_list_replaced_process(&status->group) && progress_wait(until_ms));
+	TRY(kafka_cluster_group(session->cluster, fleet->group, fleet->topic, fleet->partitions,
+	                        session->memory, &status->group));
 	/* If the check fails, the worker counts as used and its step remains listed. */
 	if (status->group.count || !rc_ok(progress_is_unused(session, fleet, &status->unused)))
 		status->unused = false;
@@ -234,6 +222,30 @@ static struct rc read_status(struct upgrade *u)
 			status->unindexed = false;
 		find_ignored_fields(u, status);
 	}
+	return OK;
+}
+
+static bool lists_old_process(const struct group_state *group)
+{
+	FOR_EACH_N (const struct group_member, member, group->members, group->count)
+		if (is_older(member))
+			return true;
+	return false;
+}
+
+/* A replaced process that could not leave its group stays listed until its session expires. */
+static struct rc await_replaced_processes(struct upgrade *u)
+{
+	int64_t until_ms =
+		progress_now_ms() + u->session->config->session_timeout_ms + EXPIRY_MARGIN_MS;
+	bool done;
+
+	FOR_EACH_N (struct worker_status, status, u->workers, u->count)
+		while (lists_old_process(&status->group)) {
+			TRY(read_members(u->session, status->fleet, status, NULL, &done));
+			if (!progress_wait(until_ms))
+				break;
+		}
 	return OK;
 }
 
@@ -433,6 +445,8 @@ static struct rc upgrade(struct upgrade *u)
 	TRY(read_source(u));
 	u->session = invocation->session;
 	TRY(read_status(u));
+	if (execute)
+		TRY(await_replaced_processes(u));
 	TRY(compare_rules(u, since_ms));
 	TRY(compatibility_check_records(u->session, changes_funnel(u), &u->compatibility));
 	check_open_deductions(u);
