@@ -94,7 +94,8 @@ def check_killed_old_process(place: Place) -> None:
             must(done.returncode == TRY_AGAIN, f"an old process runs: {done.stdout}")
         finally:
             old.kill()
-    must("is complete" in tallyctl(place, "upgrade", "--yes").stdout, "the upgrade is incomplete")
+    answer = ctl.answer(place, "upgrade", "--yes")
+    must(answer["steps"] == [], f"the upgrade is incomplete: {answer}")
 
 
 def must_not_wait_for_ever(place: Place) -> None:
