@@ -34,7 +34,7 @@ static void add_warnings(struct reference_set *set, const struct reference_snaps
 			&set->findings, STR(""),
 			"the change affects closed months that are not compared again (%.*s): "
 			"correct their prizes, pools, scores and draws with adjustments outside "
-		        "the draw",
+			"the draw",
 			STR_ARG(buf_str(&others)));
 }
 
