@@ -99,7 +99,7 @@ struct rc kafka_cluster_commit(struct kafka_cluster *, const char *group, const 
 /* Members that a group has now; RC_UNAVAILABLE where it cannot be told. */
 struct rc kafka_cluster_members(struct kafka_cluster *, const char *group, unsigned *out);
 
-/* A group as it stands now. During a rebalance, a partition may have no owner. */
+/* A group's current members. During a rebalance, a partition may have no owner. */
 struct group_state {
 	struct group_member *members;
 	unsigned count;

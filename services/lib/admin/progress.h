@@ -80,8 +80,8 @@ struct rc progress_await(struct session *, const struct fleet *, int64_t until_m
 void progress_warn_if_behind(struct session *, const char *worker_names);
 #define PAY_WORKERS "orders commissions scoreboard"
 
-/* Until all that lies in this input now is in Redis; until_ms as of progress_now_ms().
- * RC_TRY_AGAIN: the time is over. */
+/* Waits until Redis reflects all of the worker's current input. Returns RC_TRY_AGAIN once
+ * progress_now_ms() reaches until_ms. */
 struct rc progress_reach(struct session *, const struct fleet *, int64_t until_ms);
 
 /* Sleeps a little between two looks; false: the time is over. */

@@ -22,7 +22,7 @@ enum restore_phase {
 struct restore_position {
 	int64_t next;    /* The next offset in the target. */
 	int64_t last_ms; /* The timestamp of the previous record, or 0. */
-	uint64_t digest; /* Of the records that should be in the target already. */
+	uint64_t digest; /* It covers the records that should already be in the target. */
 };
 
 struct target_topic {
@@ -30,7 +30,7 @@ struct target_topic {
 	struct topic topic;
 	struct topic_state state;
 	struct log_span *spans;             /* As found before this run wrote anything. */
-	const char *group;                  /* Of an input. */
+	const char *group;                  /* Only an input topic has a group. */
 	bool blocked;                       /* The group has offsets of this incomplete restore. */
 	struct restore_position *positions; /* Each pass over the backup resets them. */
 };

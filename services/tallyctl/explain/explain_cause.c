@@ -25,7 +25,7 @@ static struct rc find_cause(struct explain *x, const struct fleet *leads, struct
 		return OK;
 	t->cause = arena_zalloc(arena, sizeof(*t->cause));
 	t->cause->offset = m->offset;
-	/* A timer has no event: time itself is the cause. */
+	/* A timer is not caused by an event. */
 	if (!message_header(m, STR("tw-control")) &&
 	    envelope_decode_lenient(m, STR(""), 0, arena, &envelope, &fault))
 		history_set_event(t->cause, &envelope, arena);

@@ -40,7 +40,7 @@ void gen_stream_init(struct gen_stream *, struct gen_books *, struct gen_notes *
 void gen_stream_release(struct gen_stream *);
 /* "e-0000001", in the scratch arena. */
 const char *gen_stream_id(struct gen_stream *);
-/* An event's value, in the scratch arena; `rest` is its data behind order_id. If `id` is NULL, the
+/* Builds an event in the scratch arena. `rest` is the data after order_id. If `id` is NULL, the
  * event gets the next ID. */
 struct str gen_event(struct gen_stream *, const char *type, const char *order_id, int64_t at_ms,
                      const char *id, struct str rest);

@@ -184,7 +184,7 @@ struct rc closing_check_first(struct closing *c)
 	/* Nothing records the first month with pay, so the keys are scanned. */
 	TRY(redis_admin_scan_names(c->session->redis, pay_entity.prefix, collect_key, &f));
 	TRY(in_batches(&f, &f.earlier, add_skipped));
-	/* After the close, late events are also posted in a later month, and rightly so. */
+	/* After the close, it is correct for a late event to be posted in a later month. */
 	if (!c->result->closed) {
 		TRY(in_batches(&f, &f.later, add_corrections));
 		TRY(add_skipped_awards(&f));
