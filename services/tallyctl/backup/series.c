@@ -196,6 +196,34 @@ static struct rc check_input(struct session *session, const struct manifest_topi
 	return OK;
 }
 
+static bool has_lost_offsets(const struct manifest *manifest)
+{
+	FOR_EACH_N (const struct manifest_topic, topic, manifest->topics, manifest->topic_count)
+		for (int32_t p = 0; p < topic->partition_count; p++)
+			if (topic->partitions[p].offset_lost)
+				return true;
+	return false;
+}
+
+/* If a worker has published nothing, only Redis shows that its offsets were deleted together with
+ * its input. A backup must also work without Redis, so a failure to read it is ignored. */
+static struct rc check_recreated_inputs(struct session *session, struct manifest *manifest)
+{
+	struct fleet consumer_groups[FLEETS_MOST];
+	struct damage_report damage;
+	unsigned count;
+
+	if (manifest->incomplete || manifest->history_damaged || !has_lost_offsets(manifest))
+		return OK;
+	TRY(session_fleets(session, NULL, consumer_groups, &count));
+	if (rc_ok(damage_find(session, consumer_groups, count, DAMAGE_IN_REDIS, &damage)) &&
+	    damage.kind == DAMAGED_TOPIC_IDENTITY) {
+		session_notify(session, "warning: %.*s", STR_ARG(damage.message));
+		manifest->history_damaged = true;
+	}
+	return OK;
+}
+
 struct rc series_check_inputs(struct session *session, const struct repository *r, bool full,
                               struct manifest *manifest)
 {
@@ -211,7 +239,7 @@ struct rc series_check_inputs(struct session *session, const struct repository *
 	}
 	TRY(accept_damage(session, r, full, damage, manifest));
 	manifest->history_damaged |= continues && r->manifest.history_damaged;
-	return OK;
+	return continues ? OK : check_recreated_inputs(session, manifest);
 }
 
 struct rc series_prepare(struct session *session, const struct repository *r,

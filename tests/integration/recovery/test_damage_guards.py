@@ -132,6 +132,24 @@ def recreated_input(stage):
     must([bool(one["problem"]) for one in listed] == [False, True, True], f"{listed}")
 
 
+def recreated_input_without_outputs(stage):
+    """Only Redis shows this damage, and a backup must still work without Redis."""
+    site = Site(stage)
+    site.worker_names.append("balances")
+    with site.workers():
+        site.run("send", ctl.write(stage, "stock.json", [{
+            "specversion": "1.0", "id": "count", "source": "/stock", "type": "balance.counted",
+            "time": f"{ctl.DAY}T08:00:00Z",
+            "data": {"balance_id": "product:sofa", "location_id": "shop", "amount": 5}}]))
+        ctl.settle(site.place)
+    recreate(site, "balances")
+    site.must_refuse("balances was recreated", "backup", site.backups, status=0)
+    site.run("backup", site.backups)
+    site.must_refuse("restore an earlier", "backup", site.backups, "--verify", status=DATA)
+    site.place = replace(site.place, redis_url=f"unix://{stage.folder}/none")
+    site.must_refuse("has no committed offsets", "backup", site.backups, "--full", status=0)
+
+
 def deleted_inputs(stage):
     """The first missing input is named, and orders is missed even without its dead letters."""
     site, advice = site_with_backup(stage), "If it was deleted, keep Redis and restore a backup"
@@ -259,9 +277,9 @@ def evicted_keys(stage):
 
 def test():
     with Stage("damage-guards", own_redis=True) as stage:
-        for accident in (added_partitions, recreated_input, recreated_reference, truncated_input,
-                         deleted_inputs, stale_copy, expired_backlog, compacted_input, deleted_keys,
-                         evicted_keys):
+        for accident in (added_partitions, recreated_input, recreated_input_without_outputs,
+                         recreated_reference, truncated_input, deleted_inputs, stale_copy,
+                         expired_backlog, compacted_input, deleted_keys, evicted_keys):
             accident(stage)
             stage.say(accident.__name__)
 
