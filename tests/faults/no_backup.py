@@ -11,6 +11,7 @@ import json
 import subprocess
 import time
 from dataclasses import replace
+from datetime import UTC, datetime
 
 import accidents
 from confluent_kafka import Producer
@@ -99,7 +100,7 @@ def notify_of_new_alert(site: Site, name: str) -> None:
     with Fleet(site.place, site.stage.logs, workers=["alerts"]):
         site.run("send", ctl.write(site.stage, "signal.json", [{
             "specversion": "1.0", "id": name, "source": "/stock", "type": "signal.changed",
-            "time": f"{MONTH}-01T12:00:00Z",
+            "time": datetime.now(UTC).isoformat(),  # An old alert would also send a reminder.
             "data": {"alert_key": f"{name}/sofa", "name": name, "level": "warning",
                      "labels": [{"name": "product_id", "value": "sofa"}]}}]))
         ctl.settle(site.place)
@@ -139,6 +140,31 @@ def renamed_prefix(site: Site) -> None:
     old.place = replace(old.place, redis_prefix=f"old-{old.place.redis_prefix}")
     must_log(old, "orders", "shard_refused", "use the new group.prefix")
     must_not_take_over(old, site)
+
+
+# ---- another installation
+
+def foreign_redis(site: Site) -> None:
+    other, mixed = Site(site.stage), copy.copy(site)
+    with other.workers():
+        other.sell(range(3))
+    mixed.place = replace(site.place, redis_prefix=other.place.redis_prefix)
+    for command in (["statement", "p-1", MONTH], ["account", "p-1"], ["items"]):
+        mixed.must_refuse("another installation", *command)
+    must_log(mixed, "commissions", "shard_refused")
+    other.run("verify")
+    other.destroy()
+
+
+def shared_backup_directory(site: Site) -> None:
+    other = Site(site.stage)
+    other.run("backup", site.backups)
+    other.destroy()
+    site.must_refuse("separate directory", "backup", site.backups)
+    site.must_refuse("another installation", "backup", site.backups, "--status", status=0)
+    site.run("backup", f"{site.backups}-own")
+    site.destroy()
+    site.run("restore", f"{site.backups}-own")
 
 
 # ---- added partitions
@@ -333,9 +359,10 @@ def evicted_before_connecting(site: Site) -> None:
 
 
 CELLS = {cell.__name__: cell for cell in (
-    second_prefix, renamed_prefix, empty_partitions, unused_topic_partitions, used_partitions,
-    output_partitions, trimmed_measures, expired_unread, compacted_reference, recreated_orders,
-    producer_clock, volatile_policy, volatile_after_expiry, evicted_before_connecting)}
+    second_prefix, renamed_prefix, foreign_redis, shared_backup_directory, empty_partitions,
+    unused_topic_partitions, used_partitions, output_partitions, trimmed_measures, expired_unread,
+    compacted_reference, recreated_orders, producer_clock, volatile_policy, volatile_after_expiry,
+    evicted_before_connecting)}
 
 
 def run(stage: Stage, name: str) -> None:

@@ -5,7 +5,8 @@
 Each cell takes a backup, has an accident (accidents.py), undoes the setting, restarts or rebuilds
 the workers, resends all events and closes the month. If a shard halts instead, it must name the
 cause before it has published anything wrong, and the cell then follows its advice. The seed decides
-whether the workers run during the accident, and when and how a rebuild is started.
+whether the workers run during the accident, when and how a rebuild is started, and whether Redis
+loses the issued statement.
 The cells in no_backup.py have no backup to restore.
 
 environment: ACCIDENTS=all (the default), sample, or names such as compacted/orders; TALLY_SEED
@@ -145,11 +146,20 @@ class Installation:
         self.fleet.settle(SETTLE_S)
         must(not self.halts(), f"a shard halts before the accident: {self.halts()}")
 
+    def back_up_damage(self) -> None:
+        """A new series of backups must not make lost records look complete."""
+        folder = f"{self.backup}-damaged"
+        if tallyctl(self.place, "backup", folder, "--full", check=False).returncode == 0:
+            verified = tallyctl(self.place, "backup", folder, "--verify", check=False)
+            must(verified.returncode > 0, f"a backup of the damaged log passes: {verified}")
+
     def follow_advice(self, halts: list[str]) -> None:
         must(halts, "no shard has halted")
         must(all("restore" in line for line in halts), f"the advice is not a restore: {halts}")
         self.fleet.stop()
         self.check_commissions()
+        if self.cell.accident != "partitions":  # Added partitions lose no records.
+            self.back_up_damage()
         self.restore()
 
     def evict(self) -> None:
@@ -180,10 +190,13 @@ class Installation:
         self.check_incomplete("orders")
         self.follow_advice(self.halts("Redis has evicted keys"))
 
-    def rebuild(self, cause: str) -> list[str]:
-        """Reveals damage that may not matter while Redis is current."""
+    def request_rebuild(self) -> None:
         self.fleet.stop()
         self.draw.choice([self.empty_redis, self.delete_checkpoints])()
+
+    def rebuild(self, cause: str) -> list[str]:
+        """Reveals damage that may not matter while Redis is current."""
+        self.request_rebuild()
         orders = self.key_count("order:*")
         self.start()
         halts = self.resend(cause)
@@ -224,7 +237,22 @@ class Installation:
                   for record in kafka.read(self.place.brokers, self.place.topic("statements"))]
         must([one["settled"] for one in issued] == [ALL_SALES * COMMISSION], f"issued: {issued}")
         self.fleet.settle(SETTLE_S)
+        if self.draw.random() < 0.25:
+            self.lose_statement()
         tallyctl(self.place, "verify")
+
+    def lose_statement(self) -> None:
+        """A statement that Redis has lost is refused until a rebuild brings it back."""
+        command = ("statement", "p-1", MONTH)
+        issued = ctl.answer(self.place, *command)
+        with Redis(self.place.redis_url) as redis:
+            redis.command("DEL", f"{self.place.redis_prefix}statement:p-1:{MONTH}")
+        shown = tallyctl(self.place, *command, check=False)
+        must("has 0 of 1 statements" in shown.stderr, f"a lost statement is shown: {shown}")
+        self.request_rebuild()
+        self.start()
+        must(not self.resend(), "a shard halts although its log is complete")
+        must(ctl.answer(self.place, *command) == issued, "the rebuilt statement differs")
 
 
 def run_cell(stage: Stage, cell: Cell, draw: random.Random) -> None:
