@@ -205,8 +205,8 @@ static bool has_lost_offsets(const struct manifest *manifest)
 	return false;
 }
 
-/* If a worker has published nothing, only Redis shows that its offsets were deleted together with
- * its input. A backup must also work without Redis, so a failure to read it is ignored. */
+/* If a worker has published nothing, only the topic ID in Redis shows that its input was recreated.
+ * A backup must also work without Redis, so a failure to read Redis is ignored. */
 static struct rc check_recreated_inputs(struct session *session, struct manifest *manifest)
 {
 	struct fleet consumer_groups[FLEETS_MOST];
