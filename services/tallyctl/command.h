@@ -102,6 +102,8 @@ struct rc invocation_open_session(const struct invocation *);
 struct rc invocation_run(struct invocation *, const struct command *);
 /* Writes the warnings and errors to stderr. */
 void findings_print(const struct findings *);
+/* Writes a warning or a progress message to standard error, with control characters escaped. */
+void notice_print(struct str message);
 /* Appends a single-quoted argument to a shell command. */
 void put_shell_word(struct buf *, const char *word);
 

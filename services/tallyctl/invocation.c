@@ -91,7 +91,7 @@ struct rc invocation_no_words(const struct invocation *invocation)
 	return OK;
 }
 
-static void print_progress(struct str message)
+void notice_print(struct str message)
 {
 	SCOPED_BUF(text);
 
@@ -107,7 +107,7 @@ struct rc invocation_open_session(const struct invocation *invocation)
 	if (session->cluster)
 		return OK;
 	TRY(session_open(session, invocation->config, invocation->memory));
-	session->notify = print_progress;
+	session->notify = notice_print;
 	session->audit = invocation->audit;
 	session_retry_for(session, retry_ms);
 	return OK;
@@ -198,7 +198,7 @@ struct rc invocation_run(struct invocation *invocation, const struct command *co
 	audit->action = command->name;
 	audit->command = command_text(invocation, command->name);
 	audit->on_behalf_of = str_from_c(*person ? person : getenv("SUDO_USER"));
-	audit->warn = print_progress;
+	audit->warn = notice_print;
 	invocation->audit = audit;
 	invocation->session = arena_zalloc(invocation->memory, sizeof(struct session));
 	invocation->session->memory = invocation->memory;

@@ -3,7 +3,6 @@
  * The command lines and reports of tallyctl backup and tallyctl restore.
  */
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "common/adapters/system_clock.h"
 #include "common/base/timestamp.h"
@@ -104,22 +103,23 @@ static void warn_of_lost_offsets(const struct context *c)
 	const struct manifest *manifest = &c->repository.manifest;
 
 	for (unsigned t = 0; t < manifest->topic_count; t++) {
-		bool lost = false, has_gap = false;
+		bool has_gap = false;
 
-		for (int32_t p = 0; p < manifest->topics[t].partition_count; p++) {
-			lost |= manifest->topics[t].partitions[p].offset_lost;
+		for (int32_t p = 0; p < manifest->topics[t].partition_count; p++)
 			has_gap |= manifest->topics[t].partitions[p].has_gap;
-		}
 		if (has_gap)
 			session_notify(c->session,
 			               "warning: this backup lacks records of %s, so the shards "
 			               "that need them halt after a restore",
 			               manifest->topics[t].name);
-		else if (lost)
-			session_notify(c->session,
-			               "warning: %s has no committed offsets: run tallyctl repair "
-			               "before you start its worker",
-			               manifest->topics[t].name);
+		else if (manifest_has_lost_offsets(&manifest->topics[t]) &&
+		         !manifest->history_damaged)
+			session_notify(
+				c->session,
+				"warning: %s has no committed offsets: run tallyctl repair "
+				"before you start its worker, unless the topic was recreated, "
+				"in which case this backup lacks its earlier events",
+				manifest->topics[t].name);
 	}
 }
 
@@ -151,7 +151,6 @@ static struct rc create(struct context *c)
 	c->session->redis_retry.timeout_ms = 0; /* A backup must not wait for Redis. */
 	TRY(backup_capture(c->session, &c->repository, requested_kind(c->invocation),
 	                   timeout_s * MS_PER_SECOND));
-	warn_of_lost_offsets(c);
 	if (c->repository.manifest.incomplete)
 		return OK;
 	heartbeat.at_ms = c->repository.manifest.time_ms;
@@ -170,10 +169,10 @@ static void warn_of_other_owner(const struct context *c)
 	const char *saved = c->repository.manifest.topic_prefix;
 
 	if (own[0] && strcmp(own, saved) != 0)
-		fprintf(stderr,
-		        "warning: this backup belongs to another installation, whose "
-		        "topic.prefix is \"%s\"\n",
-		        saved);
+		session_notify(c->session,
+		               "warning: this backup belongs to another installation, whose "
+		               "topic.prefix is \"%s\"",
+		               saved);
 }
 
 static struct rc backup(struct context *c)
@@ -188,8 +187,12 @@ static struct rc backup(struct context *c)
 	warn_of_other_owner(c);
 	if (verify)
 		TRY(repository_read(&c->repository, "verifying", NULL, NULL));
-	if (verify && c->repository.manifest.history_damaged && !c->repository.manifest.incomplete)
-		return rc_fail(RC_DATA, HISTORY_DAMAGED);
+	warn_of_lost_offsets(c);
+	if (c->repository.manifest.history_damaged && !c->repository.manifest.incomplete) {
+		if (verify)
+			return rc_fail(RC_DATA, HISTORY_DAMAGED);
+		session_notify(c->session, "warning: " HISTORY_DAMAGED);
+	}
 	report(c, verify ? "verified" : read_only ? "found" : "created");
 	if (metrics_path)
 		TRY(write_metrics(c, metrics_path));
@@ -236,12 +239,15 @@ static struct rc restore(struct context *c)
 			c->session,
 			"warning: the log had lost or repeated outputs when this backup was taken");
 	report(c, "restored");
-	if (!c->invocation->json)
-		buf_put_lit(c->invocation->out,
-		            "Start the workers, which rebuild Redis.\n"
-		            "Producers must resend all events since the time of the backup.\n"
-		            "Consumers must discard their results and reload the topics;\n"
-		            "skipping known IDs gives wrong amounts.\n");
+	if (c->invocation->json)
+		return OK;
+	buf_printf(c->invocation->out,
+	           "%s\nProducers must resend all events since the time of the backup.\n"
+	           "Consumers must discard their results and reload the topics;\n"
+	           "skipping known IDs gives wrong amounts.\n",
+	           c->repository.manifest.history_damaged
+	                   ? "This backup is damaged, so shards may halt or give wrong results."
+	                   : "Start the workers, which rebuild Redis.");
 	return OK;
 }
 
@@ -253,6 +259,7 @@ static struct rc run(struct invocation *invocation, struct rc (*command)(struct 
 	if (invocation->word_count != 1)
 		return rc_fail(RC_USAGE, "expected one argument: the backup directory");
 	c.path = invocation->words[0];
+	c.session->notify = notice_print; /* --status and --verify never open the session. */
 	TRY(invocation_int(invocation, "--number", 1, INT32_MAX, 0, &c.number));
 	rc = command(&c);
 	repository_close(&c.repository);

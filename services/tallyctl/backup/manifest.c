@@ -18,6 +18,14 @@ int manifest_find_topic(const struct manifest *manifest, struct str name)
 	return -1;
 }
 
+bool manifest_has_lost_offsets(const struct manifest_topic *topic)
+{
+	for (int32_t p = 0; p < topic->partition_count; p++)
+		if (topic->partitions[p].offset_lost)
+			return true;
+	return false;
+}
+
 bool manifest_is_late_output(const struct manifest *manifest,
                              const struct manifest_partition *partition, const struct message *m)
 {

@@ -60,6 +60,8 @@ struct rc manifest_decode(struct str text, struct arena *, struct manifest *out)
 
 /* Returns the index of the topic, or -1. */
 int manifest_find_topic(const struct manifest *, struct str name);
+/* Returns true if any partition of the topic has no committed offset. */
+bool manifest_has_lost_offsets(const struct manifest_topic *);
 /* Returns true for an output that a worker committed after the offsets in the manifest were read.
  * A restore omits such a record, because the worker will publish it again. */
 bool manifest_is_late_output(const struct manifest *, const struct manifest_partition *,

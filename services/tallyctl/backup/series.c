@@ -196,31 +196,54 @@ static struct rc check_input(struct session *session, const struct manifest_topi
 	return OK;
 }
 
-static bool has_lost_offsets(const struct manifest *manifest)
+/* Returns the latest backup if it has the same reference topic, and otherwise NULL. */
+static const struct manifest *own_predecessor(const struct repository *r,
+                                              const struct manifest *manifest)
 {
-	FOR_EACH_N (const struct manifest_topic, topic, manifest->topics, manifest->topic_count)
-		for (int32_t p = 0; p < topic->partition_count; p++)
-			if (topic->partitions[p].offset_lost)
-				return true;
-	return false;
+	if (!r->manifest.number || strcmp(r->manifest.topics[0].id, manifest->topics[0].id) != 0)
+		return NULL;
+	return &r->manifest;
 }
 
-/* If a worker has published nothing, only the topic ID in Redis shows that its input was recreated.
- * A backup must also work without Redis, so a failure to read Redis is ignored. */
-static struct rc check_recreated_inputs(struct session *session, struct manifest *manifest)
+/* A backup must also work without Redis, so a failure to read Redis is ignored. */
+static struct rc find_recreation_in_redis(struct session *session, struct damage_report *out)
 {
 	struct fleet consumer_groups[FLEETS_MOST];
 	struct damage_report damage;
 	unsigned count;
 
-	if (manifest->incomplete || manifest->history_damaged || !has_lost_offsets(manifest))
-		return OK;
 	TRY(session_fleets(session, NULL, consumer_groups, &count));
 	if (rc_ok(damage_find(session, consumer_groups, count, DAMAGE_IN_REDIS, &damage)) &&
-	    damage.kind == DAMAGED_TOPIC_IDENTITY) {
-		session_notify(session, "warning: %.*s", STR_ARG(damage.message));
-		manifest->history_damaged = true;
+	    damage.kind == DAMAGED_TOPIC_IDENTITY)
+		*out = damage;
+	return OK;
+}
+
+/* The evidence about an input is lost with its committed offsets, which Kafka deletes together with
+ * the topic. The previous backup and Redis still know the topic's ID. */
+static struct rc check_inputs_without_offsets(struct session *session,
+                                              const struct manifest *previous,
+                                              struct manifest *manifest)
+{
+	struct damage_report damage = { 0 };
+	bool lost = false;
+
+	FOR_EACH_N (const struct manifest_topic, topic, manifest->topics, manifest->topic_count) {
+		int t = previous ? manifest_find_topic(previous, str_from_c(topic->name)) : -1;
+
+		if (!manifest_has_lost_offsets(topic))
+			continue;
+		lost = true;
+		if (t >= 0 && strcmp(previous->topics[t].id, topic->id) != 0)
+			damage = damage_of_recreation(topic->name, session->memory);
 	}
+	if (!lost)
+		return OK;
+	if (!damage.kind)
+		TRY(find_recreation_in_redis(session, &damage));
+	if (damage.kind)
+		session_notify(session, "warning: %.*s", STR_ARG(damage.message));
+	manifest->history_damaged |= damage.kind || (previous && previous->history_damaged);
 	return OK;
 }
 
@@ -239,7 +262,9 @@ struct rc series_check_inputs(struct session *session, const struct repository *
 	}
 	TRY(accept_damage(session, r, full, damage, manifest));
 	manifest->history_damaged |= continues && r->manifest.history_damaged;
-	return continues ? OK : check_recreated_inputs(session, manifest);
+	if (manifest->incomplete)
+		return OK;
+	return check_inputs_without_offsets(session, own_predecessor(r, manifest), manifest);
 }
 
 struct rc series_prepare(struct session *session, const struct repository *r,

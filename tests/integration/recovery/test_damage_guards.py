@@ -23,6 +23,7 @@ from rig.workers import Worker, tallyctl
 SALES = range(20)
 DATA, NOT_FOUND, TRY_AGAIN = 65, 66, 75
 KEEP_REDIS = "Keep Redis"
+DAMAGED_BACKUP = "restore an earlier backup"
 HARMFUL_ADVICE = ("empty Redis and", "an empty Redis", "tallyctl repair", "publish one first")
 
 
@@ -127,13 +128,20 @@ def recreated_input(stage):
     site.must_refuse("it was recreated", "backup", site.backups)
     for flags in (["--full"], []):
         site.run("backup", site.backups, *flags)
-        site.must_refuse("restore an earlier", "backup", site.backups, "--verify", status=DATA)
+        site.must_refuse(DAMAGED_BACKUP, "backup", site.backups, "--verify", status=DATA)
     listed = site.run("backup", site.backups, "--list")["backups"]
     must([bool(one["problem"]) for one in listed] == [False, True, True], f"{listed}")
 
 
+def must_mark(site, folder, *flags, warning="balances was recreated"):
+    text = tallyctl(site.place, "backup", str(folder), *flags).stderr
+    must(warning in text and "tallyctl repair" not in text, f"backup {flags} says: {text}")
+    site.must_refuse(DAMAGED_BACKUP, "backup", folder, "--status", status=0)
+    site.must_refuse(DAMAGED_BACKUP, "backup", folder, "--verify", status=DATA)
+
+
 def recreated_input_without_outputs(stage):
-    """Only Redis shows this damage, and a backup must still work without Redis."""
+    """Only Redis and the earlier backups show this damage, and a backup must work without Redis."""
     site = Site(stage)
     site.worker_names.append("balances")
     with site.workers():
@@ -142,12 +150,24 @@ def recreated_input_without_outputs(stage):
             "time": f"{ctl.DAY}T08:00:00Z",
             "data": {"balance_id": "product:sofa", "location_id": "shop", "amount": 5}}]))
         ctl.settle(site.place)
-    recreate(site, "balances")
-    site.must_refuse("balances was recreated", "backup", site.backups, status=0)
     site.run("backup", site.backups)
-    site.must_refuse("restore an earlier", "backup", site.backups, "--verify", status=DATA)
-    site.place = replace(site.place, redis_url=f"unix://{stage.folder}/none")
-    site.must_refuse("has no committed offsets", "backup", site.backups, "--full", status=0)
+    recreate(site, "balances")
+    with_redis, first, second = site.place, stage.folder / "first", stage.folder / "second"
+    must_mark(site, first)
+
+    site.place = replace(with_redis, redis_url=f"unix://{stage.folder}/none")
+    site.must_refuse("it was recreated", "backup", site.backups)
+    must_mark(site, site.backups, "--full")
+    for flags in (["--full"], []):
+        must_mark(site, site.backups, *flags, warning=DAMAGED_BACKUP)
+    for flags in ([], ["--verify"]):  # Nothing shows the damage to a backup in a new directory.
+        site.must_refuse("unless the topic was recreated", "backup", second, *flags, status=0)
+
+    site.place = with_redis
+    must_mark(site, second)
+    site.destroy()
+    done = tallyctl(site.place, "restore", str(second))
+    must(DAMAGED_BACKUP in done.stderr and "Start the workers" not in done.stdout, f"{done}")
 
 
 def deleted_inputs(stage):

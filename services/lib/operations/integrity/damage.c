@@ -54,6 +54,13 @@ struct damage_report damage_of_input(const char *topic, struct arena *arena)
 		arena);
 }
 
+struct damage_report damage_of_recreation(const char *topic, struct arena *arena)
+{
+	return needs_restore(DAMAGED_TOPIC_IDENTITY,
+	                     message_printf(arena, "the input topic %s was recreated", topic),
+	                     arena);
+}
+
 static struct damage_report damage_of_reference(struct arena *arena)
 {
 	return needs_restore(DAMAGED_REFERENCE,
@@ -136,10 +143,7 @@ struct damage_report damage_of_shard(const struct progress_row *row, struct aren
 	if (has_foreign_state(row, arena))
 		return (struct damage_report){ 0 };
 	if (was_recreated(row, &k))
-		return needs_restore(DAMAGED_TOPIC_IDENTITY,
-		                     message_printf(arena, "the input topic %s was recreated",
-		                                    consumer_group->topic),
-		                     arena);
+		return damage_of_recreation(consumer_group->topic, arena);
 	if (row->written_partitions && row->written_partitions != consumer_group->partitions)
 		return damage_of_partitions(row, arena);
 	if (row->meta.damage & DAMAGE_REFERENCE)
