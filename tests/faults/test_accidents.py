@@ -149,9 +149,15 @@ class Installation:
     def back_up_damage(self) -> None:
         """A new series of backups must not make lost records look complete."""
         folder = f"{self.backup}-damaged"
-        if tallyctl(self.place, "backup", folder, "--full", check=False).returncode == 0:
-            verified = tallyctl(self.place, "backup", folder, "--verify", check=False)
-            must(verified.returncode > 0, f"a backup of the damaged log passes: {verified}")
+        if "truncated" in self.cell.accident:
+            refusal = tallyctl(self.place, "backup", folder, "--full", check=False)
+            cause = "were deleted before they were backed up"
+        else:
+            tallyctl(self.place, "backup", folder, "--full")
+            refusal = tallyctl(self.place, "backup", folder, "--verify", check=False)
+            cause = "the log was damaged when this backup was taken"
+        must(refusal.returncode > 0 and cause in refusal.stderr,
+             f"a backup of the damaged log does not name the damage: {refusal}")
 
     def follow_advice(self, halts: list[str]) -> None:
         must(halts, "no shard has halted")
