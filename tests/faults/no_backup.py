@@ -254,6 +254,8 @@ def trimmed_measures(site: Site) -> None:
     site.empty_redis()
     must_need_backup(site, "scoreboard")
     save_and_restore_incomplete(site, "scoreboard")
+    # The intact shard may have been rebuilt. Without any state, the installation looks new.
+    site.empty_redis()
     site.must_refuse("the restored backup lacks records", "topics", "create")
     with Fleet(site.place, site.stage.logs, workers=["orders"]):
         ctl.eventually(lambda: all(ctl.order(site.place, f"o-{n}") for n in BEFORE_ACCIDENT),
