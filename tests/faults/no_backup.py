@@ -254,7 +254,7 @@ def trimmed_measures(site: Site) -> None:
     site.empty_redis()
     must_need_backup(site, "scoreboard")
     save_and_restore_incomplete(site, "scoreboard")
-    # The intact shard may have been rebuilt. Without any state, the installation looks new.
+    # The worker may have rebuilt its intact shard, but the next check needs an empty Redis.
     site.empty_redis()
     site.must_refuse("the restored backup lacks records", "topics", "create")
     with Fleet(site.place, site.stage.logs, workers=["orders"]):

@@ -219,8 +219,8 @@ static struct rc find_recreation_in_redis(struct session *session, struct damage
 	return OK;
 }
 
-/* The evidence about an input is lost with its committed offsets, which Kafka deletes together with
- * the topic. The previous backup and Redis still know the topic's ID. */
+/* Kafka deletes the committed offsets together with a topic, so an input without offsets may have
+ * been recreated. If so, the previous backup and Redis still hold its old topic ID. */
 static struct rc check_inputs_without_offsets(struct session *session,
                                               const struct manifest *previous,
                                               struct manifest *manifest)

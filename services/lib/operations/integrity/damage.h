@@ -48,7 +48,7 @@ struct rc damage_refuse_sending(struct session *, const struct fleet *);
 
 /* Describes an input that differs from its evidence. */
 struct damage_report damage_of_input(const char *topic, struct arena *);
-/* Describes an input that has another ID than it had before. */
+/* Describes an input topic that was deleted and created again. */
 struct damage_report damage_of_recreation(const char *topic, struct arena *);
 
 #endif
