@@ -37,6 +37,14 @@ struct worker_plan {
 	struct evidence *evidence; /* One element per shard. */
 };
 
+/* Allocates the plan's shards, and reads their offsets. `rows` has each shard's state in Redis. */
+struct rc repair_read_shards(struct session *, struct worker_plan *, const struct meta_row *rows);
+/* Records the refusal in the shard's plan, and returns OK. */
+struct rc repair_refuse(struct shard_plan *, const char *reason);
+/* Sets the finding of a shard whose outputs have been read. `origin` is the offset at which the
+ * shard started, or -1 if that is unknown. */
+struct rc repair_plan_shard(struct verify *, const struct fleet *, struct shard_plan *,
+                            int64_t origin);
 /* Returns the offsets of all shards as they would be after the repair. */
 struct committed *repair_proposal(const struct worker_plan *, struct arena *);
 /* Replaces the reason of a refused shard whose input has lost records. The original reason may
