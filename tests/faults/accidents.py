@@ -17,7 +17,7 @@ from rig.stage import must
 from rig.workers import tallyctl
 
 INPUTS = ("orders", "credits", "measures", "leads", "campaigns", "signals", "balances")
-REFERENCE, REDIS = "reference", "redis"
+REFERENCE, REDIS, OFFSETS = "reference", "redis", "offsets"
 
 INPUT_DIFFERS = "the input topic has lost or changed records"
 REFERENCE_DIFFERS = "the reference topic has lost or changed records"
@@ -39,6 +39,13 @@ def recreate(place: Place, topic: str) -> None:
     verified = tallyctl(place, "verify", check=False)
     must(verified.returncode > 0, f"verify does not miss {name}: {verified}")
     offsets.create_topic(place.brokers, name, 1, {"message.timestamp.type": "LogAppendTime"})
+
+
+def expire_offsets(place: Place) -> None:
+    """Deletes the committed offsets of all workers, as Kafka does after a long stop."""
+    for row in ctl.answer(place, "lag")["partitions"]:
+        offsets.delete(place.brokers, f"{place.group_prefix}tallyworks-{row['worker']}",
+                       row["topic"], 1)
 
 
 def add_partition(place: Place, topic: str) -> None:
@@ -98,5 +105,5 @@ class Cell(NamedTuple):
         return "/".join(self)
 
 
-CELLS = [*(Cell(name, REDIS) for name in EVICTIONS),
+CELLS = [*(Cell(name, REDIS) for name in EVICTIONS), Cell("expired", OFFSETS),
          *(Cell(name, topic) for name in TOPIC_ACCIDENTS for topic in (*INPUTS, REFERENCE))]

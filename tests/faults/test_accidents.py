@@ -19,6 +19,7 @@ import random
 import subprocess
 import sys
 from collections import Counter
+from dataclasses import replace
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -26,9 +27,9 @@ sys.path[:0] = [str(HERE), str(HERE.parent / "integration")]
 import accidents  # noqa: E402
 import no_backup  # noqa: E402
 from fixtures import ctl  # noqa: E402
-from accidents import REDIS, REFERENCE, TOPIC_ACCIDENTS, Cell  # noqa: E402
+from accidents import OFFSETS, REDIS, REFERENCE, TOPIC_ACCIDENTS, Cell  # noqa: E402
 from fixtures.environment import Log  # noqa: E402
-from rig import kafka, program  # noqa: E402
+from rig import Place, kafka, program  # noqa: E402
 from rig.redis import Redis  # noqa: E402
 from rig.stage import Stage, main, must, seed  # noqa: E402
 from rig.workers import Fleet, tallyctl  # noqa: E402
@@ -146,6 +147,9 @@ class Installation:
         self.fleet.settle(SETTLE_S)
         must(not self.halts(), f"a shard halts before the accident: {self.halts()}")
 
+    def without_redis(self) -> Place:
+        return replace(self.place, redis_url=f"unix://{self.stage.folder}/absent.sock")
+
     def back_up_damage(self) -> None:
         """A new series of backups must not make lost records look complete."""
         folder = f"{self.backup}-damaged"
@@ -153,7 +157,10 @@ class Installation:
             refusal = tallyctl(self.place, "backup", folder, "--full", check=False)
             cause = "were deleted before they were backed up"
         else:
-            tallyctl(self.place, "backup", folder, "--full")
+            # The stream of balances has no outputs, so only Redis shows that it was recreated.
+            needs_redis = self.cell == Cell("recreated", "balances")
+            tallyctl(self.place if needs_redis else self.without_redis(), "backup", folder,
+                     "--full")
             refusal = tallyctl(self.place, "backup", folder, "--verify", check=False)
             cause = "the log was damaged when this backup was taken"
         must(refusal.returncode > 0 and cause in refusal.stderr,
@@ -195,6 +202,19 @@ class Installation:
         must(self.key_count("order:*") == orders, "the remaining orders were not kept")
         self.check_incomplete("orders")
         self.follow_advice(self.halts("Redis has evicted keys"))
+
+    def expire_offsets(self) -> None:
+        """Missing offsets are no damage, so the backup is good and repair recovers from it."""
+        self.fleet.stop()
+        accidents.expire_offsets(self.place)
+        tallyctl(self.without_redis(), "backup", self.backup, *self.draw.choice([[], ["--full"]]))
+        tallyctl(self.place, "backup", self.backup, "--verify")
+        self.delete_everything()
+        restored = tallyctl(self.place, "restore", self.backup)
+        must("Run tallyctl repair --yes" in restored.stdout, f"repair is not advised: {restored}")
+        tallyctl(self.place, "repair", "--yes")
+        self.start()
+        must(not self.resend(), "a shard halts after the repair")
 
     def request_rebuild(self) -> None:
         self.fleet.stop()
@@ -270,6 +290,8 @@ def run_cell(stage: Stage, cell: Cell, draw: random.Random) -> None:
         installation.begin()
         if cell.target == REDIS:
             installation.evict()
+        elif cell.target == OFFSETS:
+            installation.expire_offsets()
         else:
             installation.damage_topic()
         installation.close_month()
@@ -285,7 +307,7 @@ def cells(asked: str, draw: random.Random) -> list[Cell]:
         return every
     if asked == "sample":
         return [draw.choice([cell for cell in every if cell.target in targets])
-                for targets in ((REDIS,), accidents.INPUTS, (REFERENCE,), (NO_BACKUP,))]
+                for targets in ((REDIS, OFFSETS), accidents.INPUTS, (REFERENCE,), (NO_BACKUP,))]
     known = {cell.name: cell for cell in every}
     must(set(asked.split(",")) <= set(known), f"ACCIDENTS is all, sample, or some of {list(known)}")
     return [known[name] for name in asked.split(",")]

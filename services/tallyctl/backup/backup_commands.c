@@ -17,9 +17,6 @@
 #include "services/tallyctl/topics/topic_owner.h"
 
 #define TIMEOUT_S 3600
-#define HISTORY_DAMAGED                                                                        \
-	"the log was damaged when this backup was taken, so the workers cannot rebuild Redis " \
-	"from it: restore an earlier backup"
 
 struct context {
 	struct invocation *invocation;
@@ -98,6 +95,24 @@ static struct rc open_selected(struct context *c)
 	return OK;
 }
 
+static const char *describe_damage(const struct context *c)
+{
+	const struct repository *r = &c->repository;
+	const char *choice = " from another directory";
+
+	FOR_EACH_N (const struct catalog_entry, entry, r->catalog, r->catalog_count)
+		if (entry->number < r->manifest.number && !entry->damage && !entry->incomplete &&
+		    !entry->history_damaged && !entry->log_damaged)
+			choice = arena_printf(c->invocation->memory, ", such as --number %" PRId64,
+			                      entry->number)
+			                 .ptr;
+	return arena_printf(c->invocation->memory,
+	                    "the log was damaged when this backup was taken, so the workers cannot "
+	                    "rebuild Redis from it: restore an earlier backup%s",
+	                    choice)
+	        .ptr;
+}
+
 static void warn_of_lost_offsets(const struct context *c)
 {
 	const struct manifest *manifest = &c->repository.manifest;
@@ -116,7 +131,7 @@ static void warn_of_lost_offsets(const struct context *c)
 		         !manifest->history_damaged)
 			session_notify(
 				c->session,
-				"warning: %s has no committed offsets: run tallyctl repair "
+				"warning: %s has no committed offsets: run tallyctl repair --yes "
 				"before you start its worker, unless the topic was recreated, "
 				"in which case this backup lacks its earlier events",
 				manifest->topics[t].name);
@@ -190,8 +205,8 @@ static struct rc backup(struct context *c)
 	warn_of_lost_offsets(c);
 	if (c->repository.manifest.history_damaged && !c->repository.manifest.incomplete) {
 		if (verify)
-			return rc_fail(RC_DATA, HISTORY_DAMAGED);
-		session_notify(c->session, "warning: " HISTORY_DAMAGED);
+			return rc_fail(RC_DATA, "%s", describe_damage(c));
+		session_notify(c->session, "warning: %s", describe_damage(c));
 	}
 	report(c, verify ? "verified" : read_only ? "found" : "created");
 	if (metrics_path)
@@ -223,6 +238,17 @@ static struct rc record_restore(struct context *c)
 	return audit_start_offline(audit);
 }
 
+static const char *next_step(const struct manifest *manifest)
+{
+	if (manifest->history_damaged)
+		return "This backup is damaged, so shards may halt or give wrong results.";
+	FOR_EACH_N (const struct manifest_topic, topic, manifest->topics, manifest->topic_count)
+		if (manifest_has_lost_offsets(topic) && !manifest->incomplete)
+			return "Run tallyctl repair --yes, then start the workers, which rebuild "
+			       "Redis.";
+	return "Start the workers, which rebuild Redis.";
+}
+
 static struct rc restore(struct context *c)
 {
 	int64_t replicas;
@@ -230,11 +256,11 @@ static struct rc restore(struct context *c)
 	TRY(invocation_int(c->invocation, "--replicas", 1, 100, -1, &replicas));
 	TRY(open_selected(c));
 	if (c->repository.manifest.history_damaged)
-		session_notify(c->session, "warning: " HISTORY_DAMAGED);
+		session_notify(c->session, "warning: %s", describe_damage(c));
 	TRY(backup_restore(c->session, &c->repository, (int)replicas));
 	TRY(record_restore(c));
 	warn_of_lost_offsets(c);
-	if (c->repository.manifest.log_damaged)
+	if (c->repository.manifest.log_damaged && !c->repository.manifest.history_damaged)
 		session_notify(
 			c->session,
 			"warning: the log had lost or repeated outputs when this backup was taken");
@@ -245,9 +271,7 @@ static struct rc restore(struct context *c)
 	           "%s\nProducers must resend all events since the time of the backup.\n"
 	           "Consumers must discard their results and reload the topics;\n"
 	           "skipping known IDs gives wrong amounts.\n",
-	           c->repository.manifest.history_damaged
-	                   ? "This backup is damaged, so shards may halt or give wrong results."
-	                   : "Start the workers, which rebuild Redis.");
+	           next_step(&c->repository.manifest));
 	return OK;
 }
 

@@ -36,6 +36,7 @@ struct capture {
 	struct data_writer writer;
 	struct arena scratch;
 	struct meter meter;
+	struct str output_warning;
 	bool full;
 	int32_t original_partitions; /* This is 0 unless added partitions may be omitted. */
 	bool consistent;             /* Of the current round, so far. */
@@ -156,7 +157,8 @@ static struct rc prepare(struct capture *c)
 		TRY(add_topic(c, &topology.topics[i]));
 	if (!c->manifest.topic_count)
 		return rc_fail(RC_NOT_FOUND, "no topic exists: check brokers and topic.prefix");
-	return series_prepare(c->session, c->repository, c->roles, c->full, &c->manifest);
+	return series_prepare(c->session, c->repository, c->roles, c->full, &c->manifest,
+	                      &c->output_warning);
 }
 
 /* ---- choosing the point of a round ---- */
@@ -384,6 +386,9 @@ static struct rc capture(struct capture *c, int64_t timeout_ms)
 	}
 	TRY(confirm_omitted_partitions(c));
 	TRY(series_check_inputs(c->session, c->repository, c->full, &c->manifest));
+	/* A damaged input explains any problem with its outputs, and has its own warning. */
+	if (c->output_warning.len && !c->manifest.history_damaged)
+		session_notify(c->session, "warning: %.*s", STR_ARG(c->output_warning));
 	if (c->writer.zstd)
 		TRY(repository_add_file(c->repository, &c->writer, &c->manifest));
 	FAIL_POINT("backup-commit");

@@ -23,9 +23,9 @@ static const char *problem_of(const struct catalog_entry *entry)
 		return entry->damage;
 	if (entry->incomplete)
 		return "incomplete";
-	if (entry->log_damaged)
-		return "the log had lost or repeated outputs";
-	return entry->history_damaged ? "Redis cannot be rebuilt from this log" : "";
+	if (entry->history_damaged)
+		return "Redis cannot be rebuilt from this log";
+	return entry->log_damaged ? "the log had lost or repeated outputs" : "";
 }
 
 void catalog_put_text(const struct repository *r, struct buf *out)

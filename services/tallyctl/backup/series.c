@@ -5,6 +5,7 @@
 
 #include "services/lib/operations/integrity/input_scan.h"
 #include "services/lib/operations/integrity/integrity.h"
+#include "services/tallyctl/backup/input_match.h"
 
 #define FULL_REMEDY "To back up this log anyway, start a new series with --full"
 
@@ -88,7 +89,8 @@ static struct rc continue_series(struct session *session, const struct repositor
 				RC_REFUSED,
 				"topic %s is not the one in the previous backup: it was recreated "
 				"or changed, or belongs to another installation, which needs a "
-				"separate directory; see tallyctl doctor. " FULL_REMEDY,
+				"separate directory. tallyctl doctor shows whether you must "
+				"restore a backup. " FULL_REMEDY,
 				previous->name);
 		TRY(check_same_log(session, previous, roles[t]));
 		if (r->damage)
@@ -103,7 +105,7 @@ static struct rc continue_series(struct session *session, const struct repositor
 
 /* Only new damage stops a series, so backups continue once an operator has accepted the damage. */
 static struct rc check_outputs(struct session *session, const struct manifest *previous,
-                               struct manifest *manifest)
+                               struct manifest *manifest, struct str *warning)
 {
 	struct integrity_request request = { previous ? previous->time_ms : 0,
 		                             INTEGRITY_ROUTINE_BYTES };
@@ -111,11 +113,9 @@ static struct rc check_outputs(struct session *session, const struct manifest *p
 
 	TRY(integrity_check(session, &request, &result));
 	manifest->log_damaged = result.damaged;
-	manifest->history_damaged |= result.input_replaced;
 	if (result.damaged && previous && !previous->log_damaged)
 		return rc_fail(RC_REFUSED, "%.*s. " FULL_REMEDY, STR_ARG(result.problem));
-	if (result.problem.len)
-		session_notify(session, "warning: %.*s", STR_ARG(result.problem));
+	*warning = result.problem;
 	return OK;
 }
 
@@ -135,6 +135,20 @@ static struct rc accept_damage(struct session *session, const struct repository 
 	return OK;
 }
 
+/* Partitions that the backup omits do not damage it, so they are left out. */
+static struct rc saved_consumer_groups(struct session *session, const struct manifest *manifest,
+                                       struct fleet *out, unsigned *count)
+{
+	TRY(session_fleets(session, NULL, out, count));
+	FOR_EACH_N (struct fleet, input, out, *count) {
+		int t = manifest_find_topic(manifest, str_from_c(input->topic));
+
+		if (t >= 0)
+			input->partitions = manifest->topics[t].partition_count;
+	}
+	return OK;
+}
+
 static struct rc check_checkpoints(struct session *session, const struct repository *r, bool full,
                                    struct manifest *manifest)
 {
@@ -142,13 +156,7 @@ static struct rc check_checkpoints(struct session *session, const struct reposit
 	struct damage_report damage;
 	unsigned count;
 
-	TRY(session_fleets(session, NULL, consumer_groups, &count));
-	FOR_EACH_N (struct fleet, input, consumer_groups, count) {
-		int t = manifest_find_topic(manifest, str_from_c(input->topic));
-
-		if (t >= 0) /* Partitions that the backup omits do not damage it. */
-			input->partitions = manifest->topics[t].partition_count;
-	}
+	TRY(saved_consumer_groups(session, manifest, consumer_groups, &count));
 	TRY(damage_find(session, consumer_groups, count, DAMAGE_IN_REFERENCE, &damage));
 	return accept_damage(session, r, full, damage, manifest);
 }
@@ -219,8 +227,63 @@ static struct rc find_recreation_in_redis(struct session *session, struct damage
 	return OK;
 }
 
+/* A shard without an offset is halted, so the check of the previous backup still holds for it. */
+static bool was_checked(const struct manifest *previous, const struct manifest *manifest,
+                        const struct manifest_topic *topic)
+{
+	int t = previous && manifest->previous[0]
+	                ? manifest_find_topic(previous, str_from_c(topic->name))
+	                : -1;
+
+	for (int32_t p = 0; p < topic->partition_count && t >= 0; p++)
+		if (topic->partitions[p].offset_lost &&
+		    !previous->topics[t].partitions[p].offset_lost)
+			return false;
+	return t >= 0;
+}
+
+static struct rc match_input(struct session *session, const struct fleet *input,
+                             const struct fleet *writers, unsigned writer_count, bool *matches)
+{
+	TRY(input_match_reader(session, input, matches));
+	FOR_EACH_N (const struct fleet, writer, writers, writer_count)
+		if (*matches && writer != input &&
+		    worker_writes_to(writer->worker, input->worker->topic))
+			TRY(input_match_writer(session, writer, input->topic, matches));
+	return OK;
+}
+
+/* A replay that fails must not cost the backup, whose records have already been copied. */
+static struct rc find_mismatch(struct session *session, const struct manifest *previous,
+                               const struct manifest *manifest, struct damage_report *out)
+{
+	struct fleet consumer_groups[FLEETS_MOST];
+	unsigned count;
+
+	TRY(saved_consumer_groups(session, manifest, consumer_groups, &count));
+	FOR_EACH_N (const struct fleet, input, consumer_groups, count) {
+		int t = manifest_find_topic(manifest, str_from_c(input->topic));
+		bool matches;
+
+		if (out->kind || t < 0 || !manifest_has_lost_offsets(&manifest->topics[t]) ||
+		    was_checked(previous, manifest, &manifest->topics[t]))
+			continue;
+		/* A previous backup would show a recreation, so it spares replaying the writers. */
+		if (!rc_ok(match_input(session, input, consumer_groups, previous ? 0 : count,
+		                       &matches)))
+			session_notify(session,
+			               "warning: %s could not be compared with the outputs: %s. "
+			               "Repeat the comparison with --full",
+			               input->topic, rc_text());
+		else if (!matches)
+			*out = damage_of_mismatch(input->topic, session->memory);
+	}
+	return OK;
+}
+
 /* Kafka deletes the committed offsets together with a topic, so an input without offsets may have
- * been recreated. If so, the previous backup and Redis still hold its old topic ID. */
+ * been recreated. If so, the previous backup and Redis still hold its old topic ID, and the topic
+ * no longer matches the outputs. */
 static struct rc check_inputs_without_offsets(struct session *session,
                                               const struct manifest *previous,
                                               struct manifest *manifest)
@@ -239,11 +302,14 @@ static struct rc check_inputs_without_offsets(struct session *session,
 	}
 	if (!lost)
 		return OK;
+	manifest->history_damaged |= previous && previous->history_damaged;
 	if (!damage.kind)
 		TRY(find_recreation_in_redis(session, &damage));
+	if (!damage.kind && !manifest->history_damaged)
+		TRY(find_mismatch(session, previous, manifest, &damage));
 	if (damage.kind)
 		session_notify(session, "warning: %.*s", STR_ARG(damage.message));
-	manifest->history_damaged |= damage.kind || (previous && previous->history_damaged);
+	manifest->history_damaged |= damage.kind != DAMAGED_NOTHING;
 	return OK;
 }
 
@@ -268,7 +334,8 @@ struct rc series_check_inputs(struct session *session, const struct repository *
 }
 
 struct rc series_prepare(struct session *session, const struct repository *r,
-                         const enum topic_role *roles, bool full, struct manifest *manifest)
+                         const enum topic_role *roles, bool full, struct manifest *manifest,
+                         struct str *warning)
 {
 	bool restored;
 
@@ -280,7 +347,7 @@ struct rc series_prepare(struct session *session, const struct repository *r,
 		session_notify(session, "warning: %s; a full backup is needed", r->damage);
 	TRY(check_checkpoints(session, r, full, manifest));
 	if (full || !r->manifest.number)
-		return check_outputs(session, NULL, manifest);
+		return check_outputs(session, NULL, manifest, warning);
 	TRY(detect_restore(session, r, &manifest->topics[0], &restored));
 	if (restored && has_earlier_series(r, &manifest->topics[0]))
 		session_notify(session,
@@ -291,5 +358,5 @@ struct rc series_prepare(struct session *session, const struct repository *r,
 		session_notify(session, "the cluster was restored, so this is a full backup");
 	else
 		TRY(continue_series(session, r, roles, manifest));
-	return check_outputs(session, &r->manifest, manifest);
+	return check_outputs(session, &r->manifest, manifest, warning);
 }

@@ -13,9 +13,10 @@
 #include "services/tallyctl/backup/repository.h"
 
 /* Sets the number, predecessor and starting offsets of a manifest that already lists its topics.
- * `roles` has one item for each topic. `full` starts a new series unconditionally. */
+ * `roles` has one item for each topic. `full` starts a new series unconditionally. A problem with
+ * the outputs that does not stop the backup is stored in `warning`. */
 struct rc series_prepare(struct session *, const struct repository *, const enum topic_role *roles,
-                         bool full, struct manifest *);
+                         bool full, struct manifest *, struct str *warning);
 /* Compares the inputs with the evidence in the manifest. Call this after the records were copied,
  * so that it covers any damage that the copy could contain. */
 struct rc series_check_inputs(struct session *, const struct repository *, bool full,

@@ -50,7 +50,7 @@ struct committed *repair_proposal(const struct worker_plan *, struct arena *);
 /* Replaces the reason of a refused shard whose input has lost records. The original reason may
  * advise emptying Redis, which would destroy the only correct state. */
 struct rc repair_explain_refusals(struct session *, struct worker_plan *);
-/* Changes FINDING_SET to FINDING_REFUSED unless all skipped records have their outputs in Kafka. */
+/* Changes FINDING_SET to FINDING_REFUSED unless the skipped records match the outputs in Kafka. */
 struct rc repair_prove(struct verify *, struct worker_plan *);
 
 #endif

@@ -78,6 +78,8 @@ static const char *describe_loss(const struct verify *v, const struct worker_pla
 	const struct difference *first = &v->differences[0];
 	bool redis_ahead = false;
 
+	if (first->kind == EXTRA)
+		return damage_of_mismatch(plan->fleet->topic, v->session->memory).message.ptr;
 	for (int32_t p = 0; p < plan->fleet->partitions; p++)
 		redis_ahead |= relies_on_redis(&plan->shards[p]);
 	return arena_printf(
@@ -97,6 +99,10 @@ static struct rc prove_by_replay(struct verify *v, struct worker_plan *plan)
 	int32_t count = plan->fleet->partitions;
 	const char *reason = NULL;
 
+	/* Extra outputs came from an earlier topic of the same name, unless they precede an origin. */
+	v->counts_extra_outputs = true;
+	for (int32_t p = 0; p < count; p++)
+		v->counts_extra_outputs &= plan->shards[p].metadata.origin == 0;
 	do {
 		TRY(verify_proposal(v, plan->fleet, repair_proposal(plan, arena), plan->evidence));
 		if (v->count == 0)

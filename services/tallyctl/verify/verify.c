@@ -55,7 +55,9 @@ static void keep_difference(struct audit *a, const struct difference *d)
 	struct verify *v = a->verify;
 	struct difference *kept;
 
-	if (v->proposed && (d->kind == EXTRA || d->kind == DUPLICATE))
+	if (v->proposed && (d->kind == DUPLICATE || (d->kind == EXTRA && !v->counts_extra_outputs)))
+		return;
+	if (v->only_topic.ptr && !str_starts(d->where, v->only_topic))
 		return;
 	if (v->count++ >= (uint64_t)v->list_most)
 		return;

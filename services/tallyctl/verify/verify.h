@@ -67,6 +67,9 @@ struct verify {
 	/* Set by verify_proposal(), with one element per shard. */
 	const struct committed *proposed;
 	const struct evidence *evidence;
+	/* With this, verify_proposal() also counts outputs that the replay does not produce. */
+	bool counts_extra_outputs;
+	struct str only_topic; /* If this is present, differences elsewhere are ignored. */
 };
 
 static inline size_t verify_share(const struct verify *v, enum memory_share share)

@@ -222,7 +222,7 @@ static bool is_ours(const struct audit *a, const struct output *output, const st
 	struct source source = source_of(a, m);
 
 	if (!source.known)
-		return !header_text(m, STR("tw-src")).ptr &&
+		return !header_text(m, STR("tw-src")).ptr && !a->verify->counts_extra_outputs &&
 		       (!output || (!may_be_foreign(output, m) &&
 		                    is_first_maker(a->fleet->worker, output, m)));
 	return source.number <= (int64_t)a->k[source.partition].output_number ||

@@ -24,6 +24,7 @@ SALES = range(20)
 DATA, NOT_FOUND, TRY_AGAIN = 65, 66, 75
 KEEP_REDIS = "Keep Redis"
 DAMAGED_BACKUP = "restore an earlier backup"
+MISMATCH = "does not match the outputs of the workers"
 HARMFUL_ADVICE = ("empty Redis and", "an empty Redis", "tallyctl repair", "publish one first")
 
 
@@ -128,28 +129,81 @@ def recreated_input(stage):
     site.must_refuse("it was recreated", "backup", site.backups)
     for flags in (["--full"], []):
         site.run("backup", site.backups, *flags)
-        site.must_refuse(DAMAGED_BACKUP, "backup", site.backups, "--verify", status=DATA)
+        site.must_refuse(f"{DAMAGED_BACKUP}, such as --number 1", "backup", site.backups,
+                         "--verify", status=DATA)
     listed = site.run("backup", site.backups, "--list")["backups"]
     must([bool(one["problem"]) for one in listed] == [False, True, True], f"{listed}")
 
 
 def must_mark(site, folder, *flags, warning="balances was recreated"):
     text = tallyctl(site.place, "backup", str(folder), *flags).stderr
-    must(warning in text and "tallyctl repair" not in text, f"backup {flags} says: {text}")
+    misleading = ("tallyctl repair", "CreateTime", "power failure")
+    must(warning in text and not any(advice in text for advice in misleading),
+         f"backup {flags} says: {text}")
     site.must_refuse(DAMAGED_BACKUP, "backup", folder, "--status", status=0)
     site.must_refuse(DAMAGED_BACKUP, "backup", folder, "--verify", status=DATA)
 
 
+def stock_event(kind, amount, location="shop", hour=8):
+    return {"specversion": "1.0", "id": f"{kind}-{location}", "source": "/stock",
+            "type": f"balance.{kind}", "time": f"{ctl.DAY}T{hour:02}:00:00Z",
+            "data": {"balance_id": "product:sofa", "location_id": location, "amount": amount}}
+
+
+def site_with_stock(stage, events):
+    site = Site(stage)
+    site.worker_names += ["balances", "alerts"]
+    product = {"kind": "product", "product_id": "sofa", "reorder_days": 5}
+    with site.workers():
+        site.run("publish", ctl.write(stage, "product.json", [product]))
+        ctl.settle(site.place)
+        site.run("send", ctl.write(stage, "stock.json", events))
+        ctl.settle(site.place)
+    return site
+
+
+def refill(site, name, key, events):
+    recreate(site, name)
+    kafka.send(site.place.brokers, site.place.topic(name),
+               [kafka.Message(event["data"][key], json.dumps(event).encode()) for event in events])
+    site.empty_redis()
+
+
+def refilled_input(stage):
+    """Only the outputs show this damage, because Redis is empty and no backup exists."""
+    site = Site(stage)
+    with site.workers():
+        site.sell(SALES)
+    refill(site, "orders", "order_id",
+           [ctl.created(f"o-{number}", "p-1", 100000) for number in range(100, 300)])
+    must_mark(site, site.backups, warning=f"orders {MISMATCH}")
+    must_mark(site, site.backups, warning=f"{DAMAGED_BACKUP} from another directory")
+    site.must_refuse("cannot be repaired", "repair", "--yes")
+
+
+def refilled_input_without_new_outputs(stage):
+    """The replay misses no output, but Kafka has outputs that the replay does not produce."""
+    site = site_with_stock(stage, [stock_event("counted", 5),
+                                   stock_event("moved", -7, hour=9)])
+    refill(site, "balances", "balance_id",
+           [stock_event("counted", 5, f"shop-{number}") for number in range(30)])
+    must_mark(site, site.backups, warning=f"balances {MISMATCH}")
+    site.must_refuse(f"balances {MISMATCH}", "repair", "--yes")
+
+
+def recreated_internal_topic(stage):
+    """The scoreboard has published nothing, so only the writers of its input show the loss."""
+    site = Site(stage)
+    with site.workers():
+        site.sell(SALES)
+    recreate(site, "measures")
+    site.empty_redis()
+    must_mark(site, site.backups, warning=f"measures {MISMATCH}")
+
+
 def recreated_input_without_outputs(stage):
     """Only Redis and the earlier backups show this damage, and a backup must work without Redis."""
-    site = Site(stage)
-    site.worker_names.append("balances")
-    with site.workers():
-        site.run("send", ctl.write(stage, "stock.json", [{
-            "specversion": "1.0", "id": "count", "source": "/stock", "type": "balance.counted",
-            "time": f"{ctl.DAY}T08:00:00Z",
-            "data": {"balance_id": "product:sofa", "location_id": "shop", "amount": 5}}]))
-        ctl.settle(site.place)
+    site = site_with_stock(stage, [stock_event("counted", 5)])
     site.run("backup", site.backups)
     recreate(site, "balances")
     with_redis, first, second = site.place, stage.folder / "first", stage.folder / "second"
@@ -298,8 +352,10 @@ def evicted_keys(stage):
 def test():
     with Stage("damage-guards", own_redis=True) as stage:
         for accident in (added_partitions, recreated_input, recreated_input_without_outputs,
-                         recreated_reference, truncated_input, deleted_inputs, stale_copy,
-                         expired_backlog, compacted_input, deleted_keys, evicted_keys):
+                         refilled_input, refilled_input_without_new_outputs,
+                         recreated_internal_topic, recreated_reference, truncated_input,
+                         deleted_inputs, stale_copy, expired_backlog, compacted_input, deleted_keys,
+                         evicted_keys):
             accident(stage)
             stage.say(accident.__name__)
 

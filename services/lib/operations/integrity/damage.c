@@ -61,6 +61,17 @@ struct damage_report damage_of_recreation(const char *topic, struct arena *arena
 	                     arena);
 }
 
+struct damage_report damage_of_mismatch(const char *topic, struct arena *arena)
+{
+	return needs_restore(
+		DAMAGED_INPUT,
+		message_printf(arena,
+	                       "the input topic %s does not match the outputs of the workers, "
+	                       "for example because it was recreated",
+	                       topic),
+		arena);
+}
+
 static struct damage_report damage_of_reference(struct arena *arena)
 {
 	return needs_restore(DAMAGED_REFERENCE,

@@ -50,5 +50,6 @@ struct rc damage_refuse_sending(struct session *, const struct fleet *);
 struct damage_report damage_of_input(const char *topic, struct arena *);
 /* Describes an input topic that was deleted and created again. */
 struct damage_report damage_of_recreation(const char *topic, struct arena *);
+struct damage_report damage_of_mismatch(const char *topic, struct arena *);
 
 #endif

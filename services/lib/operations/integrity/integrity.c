@@ -220,19 +220,6 @@ static int64_t count_damage(struct check *c, int64_t since_ms, bool trust_retent
 	return latest_ms;
 }
 
-/* Kafka deletes the committed offsets together with a topic, and repair cannot replace them. */
-static bool has_replaced_input(struct check *c, int64_t since_ms)
-{
-	struct sequence_damage damage = { 0 };
-
-	for (unsigned i = 0; i < c->consumer_group_count; i++)
-		FOR_EACH_N (struct shard_sequence, shard, c->shards[i],
-		            c->consumer_groups[i].partitions)
-			if (shard->committed_after < 0)
-				sequence_check(shard, since_ms, INT64_MAX, &damage);
-	return damage.orphaned > 0;
-}
-
 /* A duplicate changes a result only if another worker reads it. */
 static void describe_duplicates(const struct check *c, struct sequence_damage damage,
                                 struct buf *out)
@@ -360,7 +347,6 @@ static struct rc evaluate(struct check *c, const struct integrity_request *reque
 		describe_limitation(c, since_ms, count_damage(c, since_ms, true, &probable));
 	out->problem = describe_damage(c, certain);
 	out->damaged = out->problem.len > 0;
-	out->input_replaced = certain.orphaned && has_replaced_input(c, since_ms);
 	if (!out->damaged && probable.lost)
 		out->problem = message_printf(
 			c->session->memory,

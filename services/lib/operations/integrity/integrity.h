@@ -23,7 +23,6 @@ struct integrity_request {
 
 struct integrity_result {
 	bool damaged;
-	bool input_replaced;   /* A shard has outputs, but neither their input nor an offset. */
 	struct str problem;    /* Includes the remedy. Without `damaged`, it is only a suspicion. */
 	struct str limitation; /* Empty if the whole requested period was checked. */
 	int64_t outputs;       /* The number of outputs that were examined. */
