@@ -163,7 +163,7 @@ static struct rc plan_all(struct repair *r)
 {
 	struct session *session = r->verify.session;
 	struct fleet *fleets = r->verify.fleets;
-	struct damage_report damage[FLEETS_MOST];
+	struct damage_report damage[FLEETS_MOST], worst = { 0 };
 
 	if (r->worker) /* Fails if the installation lacks this worker. */
 		TRY(session_fleet(session, r->worker, fleets));
@@ -173,6 +173,8 @@ static struct rc plan_all(struct repair *r)
 	for (unsigned i = 0; i < r->plan_count; i++) {
 		r->plans[i].fleet = &fleets[i];
 		r->plans[i].damage = damage[i];
+		if (damage[i].kind > worst.kind)
+			worst = damage[i];
 		if (is_selected(r, &r->plans[i]) && r->only >= fleets[i].partitions)
 			return rc_fail(RC_USAGE,
 			               "--partition %" PRId64 ": %s has %" PRId32 " partitions",
@@ -185,7 +187,7 @@ static struct rc plan_all(struct repair *r)
 	TRY(reference_read(session, r->verify.reference));
 	for (unsigned i = 0; i < r->plan_count; i++) {
 		TRY(plan_worker(r, &r->plans[i], is_new(r)));
-		TRY(repair_explain_refusals(session, &r->plans[i]));
+		TRY(repair_explain_refusals(session, &r->plans[i], worst));
 	}
 	return OK;
 }

@@ -47,9 +47,11 @@ struct rc repair_plan_shard(struct verify *, const struct fleet *, struct shard_
                             int64_t origin);
 /* Returns the offsets of all shards as they would be after the repair. */
 struct committed *repair_proposal(const struct worker_plan *, struct arena *);
-/* Replaces the reason of a refused shard whose input has lost records. The original reason may
- * advise emptying Redis, which would destroy the only correct state. */
-struct rc repair_explain_refusals(struct session *, struct worker_plan *);
+/* Replaces the reason of a refused shard if its input has lost records, or if `cause`, which is the
+ * worst damage of any worker, needs a restore. The original reason may advise emptying Redis, which
+ * would destroy the only correct state. */
+struct rc repair_explain_refusals(struct session *, struct worker_plan *,
+                                  struct damage_report cause);
 /* Changes FINDING_SET to FINDING_REFUSED unless the skipped records match the outputs in Kafka. */
 struct rc repair_prove(struct verify *, struct worker_plan *);
 

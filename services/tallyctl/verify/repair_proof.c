@@ -11,9 +11,14 @@
 #include "services/lib/operations/integrity/input_scan.h"
 #include "services/tallyctl/verify/repair.h"
 
-#define RESTORE_REMEDY                                                                        \
-	"Kafka has lost records, or its topics were copied without their offsets: restore a " \
-	"consistent copy (see tallyctl restore)"
+#define RESTORE_REMEDY                                                                  \
+	"Kafka has lost records, or its topics were recreated or copied without their " \
+	"offsets: restore a consistent copy (see tallyctl restore)"
+#define OLDER_THAN_REDIS \
+	"Kafka is older than Redis and lacks the latest outputs: " LOG_DIVERGED_REMEDY
+#define RETENTION_HINT                                                                \
+	". If retention has deleted them instead, see \"Lost committed offsets\" in " \
+	"docs/operations/runbook.md"
 
 struct committed *repair_proposal(const struct worker_plan *plan, struct arena *arena)
 {
@@ -47,8 +52,7 @@ static const char *check_output_numbers(const struct shard_plan *s, bool replaya
 	if (!s->evidence->trimmed && s->evidence->output_count < s->evidence->output_number)
 		return "there are gaps in its outputs. " RESTORE_REMEDY;
 	if (s->identity.confirmed && s->redis.output_number > s->evidence->output_number)
-		return "Kafka is older than Redis and lacks the latest "
-		       "outputs: " LOG_DIVERGED_REMEDY;
+		return s->evidence->trimmed ? OLDER_THAN_REDIS RETENTION_HINT : OLDER_THAN_REDIS;
 	if (!replayable && relies_on_redis(s) && !s->identity.confirmed)
 		return "the records after its last output cannot be checked, because the start of "
 		       "the input was deleted: restore the deleted records or an older copy of "
@@ -78,8 +82,6 @@ static const char *describe_loss(const struct verify *v, const struct worker_pla
 	const struct difference *first = &v->differences[0];
 	bool redis_ahead = false;
 
-	if (first->kind == EXTRA)
-		return damage_of_mismatch(plan->fleet->topic, v->session->memory).message.ptr;
 	for (int32_t p = 0; p < plan->fleet->partitions; p++)
 		redis_ahead |= relies_on_redis(&plan->shards[p]);
 	return arena_printf(
@@ -154,25 +156,27 @@ static struct replay_evidence evidence_of(const struct shard_plan *s)
 	return (struct replay_evidence){ 0 };
 }
 
-struct rc repair_explain_refusals(struct session *session, struct worker_plan *plan)
+struct rc repair_explain_refusals(struct session *session, struct worker_plan *plan,
+                                  struct damage_report cause)
 {
 	const struct fleet *consumer_group = plan->fleet;
-	enum scan_result result = SCAN_UNCHECKED;
 	bool refused = false;
 
 	FOR_EACH_N (const struct shard_plan, s, plan->shards, consumer_group->partitions)
 		refused |= s->finding == FINDING_REFUSED;
 	if (!refused || plan->damage.kind > DAMAGED_STATE)
 		return OK;
-	for (int32_t p = 0; p < consumer_group->partitions && result != SCAN_DAMAGED; p++) {
+	for (int32_t p = 0; p < consumer_group->partitions && cause.kind <= DAMAGED_STATE; p++) {
 		struct input_scan scan = { consumer_group->topic, p, plan->shards[p].log,
 			                   evidence_of(&plan->shards[p]), INT64_MAX };
+		enum scan_result result;
 
 		TRY(input_scan_run(session, &scan, &result));
+		if (result == SCAN_DAMAGED)
+			cause = damage_of_input(consumer_group->topic, session->memory);
 	}
 	FOR_EACH_N (struct shard_plan, s, plan->shards, consumer_group->partitions)
-		if (result == SCAN_DAMAGED && s->finding == FINDING_REFUSED)
-			s->reason =
-				damage_of_input(consumer_group->topic, session->memory).message.ptr;
+		if (cause.kind > DAMAGED_STATE && s->finding == FINDING_REFUSED)
+			s->reason = cause.message.ptr;
 	return OK;
 }

@@ -10,6 +10,7 @@ from __future__ import annotations
 import json
 import os
 import subprocess
+from copy import copy
 from dataclasses import replace
 
 from fixtures import ctl
@@ -188,7 +189,19 @@ def refilled_input_without_new_outputs(stage):
     refill(site, "balances", "balance_id",
            [stock_event("counted", 5, f"shop-{number}") for number in range(30)])
     must_mark(site, site.backups, warning=f"balances {MISMATCH}")
-    site.must_refuse(f"balances {MISMATCH}", "repair", "--yes")
+    site.must_refuse("its topics were recreated", "repair", "--yes")
+
+
+def replace_redis(site):
+    """Returns a view of the site that has an unused Redis prefix."""
+    view = copy(site)
+    view.place = replace(site.place, redis_prefix=f"new-{site.place.redis_prefix}")
+    return view
+
+
+def lose_offsets(site, worker):
+    offsets.delete(site.place.brokers, f"{site.place.group_prefix}tallyworks-{worker}",
+                   site.place.topic(worker), 2)
 
 
 def recreated_internal_topic(stage):
@@ -197,8 +210,28 @@ def recreated_internal_topic(stage):
     with site.workers():
         site.sell(SALES)
     recreate(site, "measures")
-    site.empty_redis()
-    must_mark(site, site.backups, warning=f"measures {MISMATCH}")
+    must_mark(replace_redis(site), site.backups, warning=f"measures {MISMATCH}")
+    lose_offsets(site, "orders")
+    must_name(site, "measures was recreated", "repair", "--yes")
+
+
+def expired_outputs(stage):
+    """Follows "Lost committed offsets" in runbook.md."""
+    site = Site(stage)
+    with site.workers():
+        site.sell(SALES)
+        ctl.send_odd(site.place, "no event", partition=0)
+        ctl.settle(site.place)
+    rejected = site.place.topic("orders.dlq")
+    offsets.cut(site.place.brokers, rejected, offsets.topic_ends(site.place.brokers, rejected))
+    lose_offsets(site, "orders")
+    site.must_refuse("If retention has deleted them", "repair", "--yes")
+    site = replace_redis(site)
+    site.run("repair", "--yes")
+    with site.workers():
+        site.sell(SALES)
+        site.run("period", "close", MONTH)
+    must(site.total("statements", "payable") == len(SALES) * COMMISSION, "the pay is wrong")
 
 
 def recreated_input_without_outputs(stage):
@@ -353,9 +386,9 @@ def test():
     with Stage("damage-guards", own_redis=True) as stage:
         for accident in (added_partitions, recreated_input, recreated_input_without_outputs,
                          refilled_input, refilled_input_without_new_outputs,
-                         recreated_internal_topic, recreated_reference, truncated_input,
-                         deleted_inputs, stale_copy, expired_backlog, compacted_input, deleted_keys,
-                         evicted_keys):
+                         recreated_internal_topic, expired_outputs, recreated_reference,
+                         truncated_input, deleted_inputs, stale_copy, expired_backlog,
+                         compacted_input, deleted_keys, evicted_keys):
             accident(stage)
             stage.say(accident.__name__)
 

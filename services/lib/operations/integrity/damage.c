@@ -67,7 +67,7 @@ struct damage_report damage_of_mismatch(const char *topic, struct arena *arena)
 		DAMAGED_INPUT,
 		message_printf(arena,
 	                       "the input topic %s does not match the outputs of the workers, "
-	                       "for example because it was recreated",
+	                       "for example because it or an output topic was recreated",
 	                       topic),
 		arena);
 }
