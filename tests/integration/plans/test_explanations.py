@@ -33,6 +33,8 @@ EXAMPLES = {
     "flat": {"on": "booked", "basis": "orders", "rows": [{"amount": 700}]},
     "items": {"on": "units", "rows": [{"amount": 400}]},
     "quarterly": {"on": "booked", "window": "quarter", "rows": [{"rate_ppm": 100000}]},
+    "tiered": {"on": "booked", "window": "quarter", "mode": "step_marginal", "rows": [{"bands": [
+        {"from": 0, "rate_ppm": 20000}, {"from": 5000, "rate_ppm": 100000}]}]},
     "quota": {"on": "booked", "window": "month", "mode": "step_marginal", "rows": [{"bands": [
         {"from_ppm": 0, "rate_ppm": 40000},
         {"from_ppm": MILLION, "rate_ppm": 60000, "bonus": 1000}]}]},
@@ -123,6 +125,11 @@ def example_orders():
             on("04-03", ctl.paid("booked", "a", 18000)),
             ctl.created("referred", "flat", 3000),
             on("04-08", ctl.created("spring", "quarterly", 3000)),
+            ctl.created("live", "tiered", 20000),
+            on("02-03", ctl.created("early", "tiered", 8000)),
+            on("02-04", ctl.paid("early", "a", 8000)),
+            on("02-17", ctl.refunded("early", "a", "r", 4000)),
+            ctl.event("order.amended", "m", "early", splits=[{"payee_id": "p-1", "weight": 1}]),
             ctl.created("signed", "items", 3000),
             on("03-09", ctl.event("contract.signed", "s", "signed", amount=3000, currency="CNY")),
             on("04-07", ctl.event("order.cancelled", "x", "signed", reason="withdrawn")),
@@ -200,6 +207,10 @@ def check_examples(place, api):
     for scope in ("payee/flat", "team/t-1", "company/all"):
         for period in ("2026-03", "2026-W10", ctl.DAY):
             expect(listed_pay(api, scope, period)["referred"], 700)
+    # The amendment cancels the aggregate of a day before payable_from, but not its postings.
+    expect(api("parts/payee/tiered/order/2026-02-17")["figures"].get("commission", 0), 0)
+    expect([listed_pay(api, "payee/tiered", f"2026-02-{day}") for day in ("03", "17")],
+           [{"early": -240}, {"early": 240}])
     expect(listed_pay(api, "payee/partner:new", "2026-03"), {"moved": 70})
     expect(api("parts/payee/partner:new/order/2026-03").get("commission_differs"), None)
 

@@ -222,13 +222,20 @@ bool order_search_commission_differs(const struct view *v, const struct order_se
 	       s->listed_commission_minor != whole->commission_minor;
 }
 
+/* Before payable_from, the aggregate includes commission that is never posted. */
+static bool aggregates_postings(const struct view *v)
+{
+	return has_commission_total(v->route) &&
+	       v->route->first_day >= reference_payable_day(&v->snapshot->reference);
+}
+
 /* Late events, corrections, quarters and years post a day's commission in another month. */
 static bool may_lack_commission(const struct view *v, const struct order_search *s,
                                 const struct figures *whole)
 {
 	return v->route->period_kind < PERIOD_MONTH && !s->reads_nearby_months &&
 	       lists_commission(v, s) &&
-	       (!has_commission_total(v->route) || order_search_commission_differs(v, s, whole));
+	       (!aggregates_postings(v) || order_search_commission_differs(v, s, whole));
 }
 
 static struct rc search(struct view *v, struct order_search *s)
