@@ -11,7 +11,7 @@ import json
 import os
 import random
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from dataclasses import replace
 
 from fixtures import ctl
@@ -125,6 +125,9 @@ def example_orders():
             on("04-03", ctl.paid("booked", "a", 18000)),
             ctl.created("referred", "flat", 3000),
             on("04-08", ctl.created("spring", "quarterly", 3000)),
+            on("07-06", ctl.created("mistaken", "quarterly", 1000)),
+            on("07-07", ctl.event("order.cancelled", "x", "mistaken", reason="withdrawn")),
+            on("07-07", ctl.created("rebooked", "quarterly", 1000)),
             ctl.created("live", "tiered", 20000),
             on("02-03", ctl.created("early", "tiered", 8000)),
             on("02-04", ctl.paid("early", "a", 8000)),
@@ -175,13 +178,16 @@ def listed_pay(api, scope, period):
 
 
 def check_days(api, postings):
-    """A day's breakdown adds up to that day's postings, whichever months they are posted in."""
-    totals = Counter()
+    """A day's breakdown has each order's postings of that day, whichever months they are in."""
+    totals = defaultdict(Counter)
     for one in postings.values():
-        totals["company/all", one["time"][:10]] += one["amount"]
-        if one["payee_id"] in SELLERS:
-            totals[f"payee/{one['payee_id']}", one["time"][:10]] += one["amount"]
-    expect({key: sum(listed_pay(api, *key).values()) for key in totals}, dict(totals))
+        day, payee = one["time"][:10], one["payee_id"]
+        totals["company/all", day][one["order_id"]] += one["amount"]
+        if payee in (*SELLERS, *EXAMPLES):
+            totals[f"payee/{payee}", day][one["order_id"]] += one["amount"]
+    for key, orders in totals.items():
+        expect((key, listed_pay(api, *key)),
+               (key, {name: amount for name, amount in orders.items() if amount}))
 
 
 # ---- examples
@@ -207,6 +213,8 @@ def check_examples(place, api):
     for scope in ("payee/flat", "team/t-1", "company/all"):
         for period in ("2026-03", "2026-W10", ctl.DAY):
             expect(listed_pay(api, scope, period)["referred"], 700)
+    for scope in ("payee/quarterly", "team/t-1", "company/all"):
+        expect(listed_pay(api, scope, "2026-07-07"), {"mistaken": -100, "rebooked": 100})
     # The amendment cancels the aggregate of a day before payable_from, but not its postings.
     expect(api("parts/payee/tiered/order/2026-02-17")["figures"].get("commission", 0), 0)
     expect([listed_pay(api, "payee/tiered", f"2026-02-{day}") for day in ("03", "17")],

@@ -222,20 +222,12 @@ bool order_search_commission_differs(const struct view *v, const struct order_se
 	       s->listed_commission_minor != whole->commission_minor;
 }
 
-/* Before payable_from, the aggregate includes commission that is never posted. */
-static bool aggregates_postings(const struct view *v)
-{
-	return has_commission_total(v->route) &&
-	       v->route->first_day >= reference_payable_day(&v->snapshot->reference);
-}
-
-/* Late events, corrections, quarters and years post a day's commission in another month. */
-static bool may_lack_commission(const struct view *v, const struct order_search *s,
-                                const struct figures *whole)
+/* Late events, corrections, quarters and years post a day's commission in another month. A matching
+ * aggregate does not rule that out, because such postings can cancel each other. */
+static bool may_lack_commission(const struct view *v, const struct order_search *s)
 {
 	return v->route->period_kind < PERIOD_MONTH && !s->reads_nearby_months &&
-	       lists_commission(v, s) &&
-	       (!aggregates_postings(v) || order_search_commission_differs(v, s, whole));
+	       lists_commission(v, s);
 }
 
 static struct rc search(struct view *v, struct order_search *s)
@@ -291,7 +283,7 @@ struct rc order_search_run(struct view *v, struct order_search *s, const struct 
 	if (!s->incomplete && order_search_is_partial(s, whole) &&
 	    (s->indexed || v->route->format != FORMAT_JSON))
 		TRY(widen(v, s, ALL_ORDERS, false));
-	if (!may_lack_commission(v, s, whole))
+	if (!may_lack_commission(v, s))
 		return OK;
 	if (payee || few_payees || v->unlimited)
 		return widen(v, s, s->reach, true);
