@@ -222,8 +222,8 @@ bool order_search_commission_differs(const struct view *v, const struct order_se
 	       s->listed_commission_minor != whole->commission_minor;
 }
 
-/* Late events, corrections, quarters and years post a day's commission in another month. A matching
- * aggregate does not rule that out, because such postings can cancel each other. */
+/* A day's commission can be posted in another month, for example after a late event or under a
+ * quarterly plan. Such postings can cancel each other, so the aggregate may not reveal them. */
 static bool may_lack_commission(const struct view *v, const struct order_search *s)
 {
 	return v->route->period_kind < PERIOD_MONTH && !s->reads_nearby_months &&

@@ -3,6 +3,7 @@
  * Finds the orders of the route's scope and period, with the commission posted for each.
  *
  * The search widens until its orders account for the scope's aggregates, or it reaches a limit.
+ * For a day or week, it also reads the commission that was posted in nearby months.
  * Results last for the request. Errors are those of a view.
  */
 #ifndef TALLY_DASHBOARD_ORDER_SEARCH_H
