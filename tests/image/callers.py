@@ -38,12 +38,12 @@ class Caller:
         must(received == status, f"{path}: {received}, not {status}: {text}")
         return text
 
-    def retry_until(self, status, path, body=None):
+    def retry_until(self, status, path, body=None, timeout_s=120):
         def succeeds():
             with suppress(ConnectionError, ssl.SSLEOFError):
                 return self.request(path, body)[0] == status
             return False
-        ctl.eventually(succeeds, f"{path} does not return {status}", 120)
+        ctl.eventually(succeeds, f"{path} does not return {status}", timeout_s)
 
     def confirm(self, path, body):
         preview = json.loads(self.expect(200, path, {**body, "dry_run": True}))

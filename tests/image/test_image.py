@@ -12,9 +12,11 @@ import re
 import shutil
 import sys
 import tempfile
+import threading
 import time
 import urllib.request
-from contextlib import suppress
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "integration")]
@@ -103,6 +105,24 @@ class Production(Clone):
         must(result["statement"]["settled"] == 2000 * self.sold, f"{stage}: {result}")
         say(f"{stage}: {self.sold} sales are paid")
 
+    @contextmanager
+    def traffic(self):
+        """Sends a sale every second, and repeats it while the installation is unavailable."""
+        def send():
+            while not stopping.wait(1):
+                self.shop.retry_until(202, "events", sales([self.sold]), timeout_s=600)
+                self.sold += 1
+
+        stopping, first = threading.Event(), self.sold
+        with ThreadPoolExecutor(1) as pool:
+            sender = pool.submit(send)
+            try:
+                yield
+            finally:
+                stopping.set()
+            sender.result()
+        must(self.sold > first, "there was no traffic")
+
     def containers(self):
         """Returns the names of the running containers, except for Kafka and Redis."""
         found = json.loads(run("docker", "inspect", *self.compose("ps", "--quiet").split()))
@@ -135,12 +155,13 @@ def check_rollback(production):
         return run("docker", "inspect", "--format", "{{.Config.Image}}", container)
 
     released = redis_image()
-    install_new_programs(production)
-    upgraded = redis_image()
-    production.compose("exec", "redis", "redis-cli", "SET", "marker", "kept")
     commands = re.search(r"step: rollback -->\n```bash\n(.*?)```",
                          (ROOT / "docs/operations/upgrade.md").read_text(), re.S)[1]
-    run("bash", "-ec", commands.replace("PREVIOUS_RELEASE", "old"), cwd=production.folder)
+    with production.traffic():
+        install_new_programs(production)
+        upgraded = redis_image()
+        production.compose("exec", "redis", "redis-cli", "SET", "marker", "kept")
+        run("bash", "-ec", commands.replace("PREVIOUS_RELEASE", "old"), cwd=production.folder)
     production.sell("rolled back")
     must(redis_image() == upgraded != released, f"the rollback runs {redis_image()}")
     must("kept" in production.compose("exec", "redis", "redis-cli", "GETDEL", "marker"),
@@ -149,8 +170,9 @@ def check_rollback(production):
 
 
 def check_upgrade(production, other):
-    install_new_programs(production)
-    production.compose("exec", "orders", "tallyctl", "upgrade", "--yes")
+    with production.traffic():
+        install_new_programs(production)
+        production.compose("exec", "orders", "tallyctl", "upgrade", "--yes")
     production.sell("upgraded")
     other.manage("init", "localhost", FINANCE)
     must("INSTALLATION" not in other.variables(), "init abandons the existing volumes")
