@@ -113,6 +113,7 @@ schemas:
       orders_missing?: boolean | True if some of the period's orders could not be found.
       cash_missing?: boolean | True if the orders do not account for all payments and refunds.
       commission_differs?: boolean | True if the commission of the orders does not add up to that of the whole scope.
+      other_months_skipped?: boolean | True if a limit prevented the search for commission that was posted in other months.
       rows: BreakdownRow[] | The parts, highest collected amount first.
   BreakdownRow:
     description: One part of a scope's sales.

@@ -4,6 +4,9 @@
 
 Sellers earn 10.00 per order, promoters 3.00, and the manager of the west team 1.00. That manager
 belongs to the office team. One seller moves from east to west on 15 February.
+
+A day's breakdown finds commission that was posted over a year later. If the company is too large
+for that search, its JSON says so, and its download and the small teams' JSON remain exact.
 """
 from __future__ import annotations
 
@@ -22,6 +25,8 @@ REFERENCE = [
     {"kind": "team", "unit_id": "east"},
     {"kind": "team", "unit_id": "west", "manager_id": "manager"},
     {"kind": "team", "unit_id": "office"},
+    {"kind": "team", "unit_id": "small"},
+    {"kind": "person", "payee_id": "veteran", "team_id": "small", "level": 1},
     *({"kind": "person", "payee_id": name, "team_id": team, "level": 1, "valid_from": f"2026-{day}"}
       for name, team, day in (("e-1", "east", "01-01"), ("w-1", "west", "01-01"),
                               ("manager", "office", "01-01"), ("mover", "east", "01-01"),
@@ -32,6 +37,7 @@ REFERENCE = [
           **terms}
          for name, amount, terms in (("sale", 1000, {}), ("referral", 300, {"role": "promoter"}),
                                      ("override", 100, {"credit": "indirect"}))]}]
+OLD_DAY = "2024-11-19"
 EXPECTED = {
     ("east", "2026-02"): {"before": 500, "after": 500, "promoted": 300, "reassigned": 1000,
                           "voided": 1000},
@@ -61,7 +67,8 @@ def send_orders(place):
         sale("reassigned", 11, "e-1"), sale("voided", 12, "mover")])
     tallyctl(place, "period", "close", "2026-02")
     ctl.send(place, [ctl.event("order.amended", "a", "reassigned", splits=splits("w-1")),
-                     ctl.event("order.voided", "v", "voided", reason="entered twice")])
+                     ctl.event("order.voided", "v", "voided", reason="entered twice"),
+                     ctl.created("forgotten", "veteran", 5000) | {"time": f"{OLD_DAY}T10:00:00Z"}])
 
 
 def check_breakdowns(place, dashboard, key):
@@ -80,6 +87,23 @@ def check_breakdowns(place, dashboard, key):
            {"before": None, "after": None})
 
 
+def check_late_posting(stage, place, dashboard):
+    def listed(scope):
+        found = json.loads(fetch(dashboard, f"parts/{scope}/order/{OLD_DAY}", GOOD))
+        return (found["complete"], found.get("other_months_skipped", False),
+                {row["id"]: row["figures"].get("commission") for row in found["rows"]})
+
+    exact = (True, False, {"forgotten": 1000})
+    expect([listed(scope) for scope in ("company/all", "team/small", "payee/veteran")], [exact] * 3)
+    tallyctl(place, "publish", str(ctl.write(stage, "growth.json", [
+        {"kind": "person", "payee_id": f"new-{number}", "team_id": "office", "level": 1}
+        for number in range(2000)])))
+    until(lambda: listed("company/all") == (True, True, {"forgotten": None}), "the skipped search")
+    expect([listed(scope) for scope in ("team/small", "payee/veteran")], [exact] * 2)
+    download = f"parts/company/all/order/{OLD_DAY}?format=csv&columns=id,commission"
+    expect(fetch(dashboard, download, GOOD).splitlines()[1:], ["forgotten,10.00"])
+
+
 def test():
     with Stage("unit_breakdowns") as stage:
         place, key = stage.place(), stage.folder / "link.key"
@@ -94,6 +118,7 @@ def test():
             until(lambda: dashboard.get("/api/v1/contests/2026-03?format=csv", **GOOD)[0] == 200,
                   "the reference data")
             check_breakdowns(place, dashboard, str(key))
+            check_late_posting(stage, place, dashboard)
         finally:
             dashboard.drain()
 

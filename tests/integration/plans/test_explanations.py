@@ -120,6 +120,13 @@ def random_order(name):
             *random.sample(optional, random.randint(1, 4))]
 
 
+def old_order():
+    """Its corrections are posted in the first payable month, two years after its events."""
+    return [{**event, "time": event["time"].replace("2026", "2024")}
+            if event["type"] != "order.amended" else event
+            for event in random_order("old") if event["type"] != "order.redated"]
+
+
 def example_orders():
     return [ctl.created("booked", "quota", 18000, tax_amount=3000),
             on("04-03", ctl.paid("booked", "a", 18000)),
@@ -315,7 +322,7 @@ def test():
         key.write_text("5" * 64)
         with Fleet(place, stage.logs, workers=(*PAYROLL, "alerts")):
             for events in ([event for name in names for event in random_order(name)]
-                           + example_orders(),
+                           + old_order() + example_orders(),
                            [ctl.created("above", "quota", 25000),
                             ctl.created("limit", "capped", 4000), ctl.paid("limit", "a", 4000)]):
                 ctl.send(place, events)

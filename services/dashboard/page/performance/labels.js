@@ -130,6 +130,11 @@ teach({
 			"to no order. Lists for a month or longer show each amount in the month that paid it.",
 		"这些订单的提成与本期合计不同。列表不含与订单无关的报酬。按月或更长期间查看时，各笔金额计入其发放月份。",
 	],
+	otherMonthsSkipped: [
+		"This list omits any commission that was posted in another month, because there are too many " +
+			"postings to search. Download the list, or choose a smaller unit or a person.",
+		"入账记录过多，无法全部查找，因此列表不含计入其他月份的提成。请下载列表，或选择下级组织或人员。",
+	],
 	tooMany: [
 		"If the period has too many orders, choose a single month, a smaller unit or a person.",
 		"如本期订单过多，请选择单个月份、下级组织或人员。",

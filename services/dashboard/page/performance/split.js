@@ -153,8 +153,11 @@ function breakdownTable(query, breakdown) {
 	return [sortableTable(`split-${query.by}`, caption, columns, rows, exportPath), untracedHint];
 }
 
-/** @param {Api<"Breakdown">} breakdown */
-function breakdownNotes(breakdown) {
+/**
+ * @param {Query} query
+ * @param {Api<"Breakdown">} breakdown
+ */
+function breakdownNotes(query, breakdown) {
 	const notes = [];
 	const lacksOrders =
 		breakdown.complete === false || breakdown.cash_missing || breakdown.orders_missing;
@@ -163,6 +166,9 @@ function breakdownNotes(breakdown) {
 		notes.push(notice(word("ordersMissing"), " ", cause));
 	}
 	if (breakdown.commission_differs) notes.push(paragraph(word("commissionDiffers")));
+	if (breakdown.other_months_skipped && query.measure === "commission") {
+		notes.push(notice(word("otherMonthsSkipped")));
+	}
 	return notes;
 }
 
@@ -210,7 +216,7 @@ export async function breakdownPage(
 	return [
 		pageHeader(query, breakdown.name),
 		breakdownTable(query, breakdown),
-		breakdownNotes(breakdown),
+		breakdownNotes(query, breakdown),
 		asOfNote(breakdown),
 	];
 }

@@ -10,6 +10,7 @@
 #define CANDIDATES_PER_BATCH 32768
 #define KEYS_PER_SCAN 1000
 #define MAX_SCAN_STEPS 100
+#define MAX_PAYEE_MONTHS 40000
 #define NEARBY_DAYS 366
 #define SHORTEST_MONTH_DAYS 28
 
@@ -295,24 +296,53 @@ static struct rc add_orders_of_payees(struct view *v, struct order_search *s,
 	return OK;
 }
 
-/* The list must contain the period's own months, grouped by payee. */
-static struct rc add_nearby_months(struct view *v, struct line_sources *list, int32_t end_day)
+/* Late commission is posted in the first payable month, or in the first month that was then open.
+ * Without the reference data, that can be any month. */
+static bool takes_late_postings(const struct reference_snapshot *snapshot, int32_t first_day)
 {
-	int32_t first_day = v->route->first_day;
+	return !snapshot->loaded || first_day == reference_payable_day(&snapshot->reference) ||
+	       snapshot_closed_month(snapshot, first_day) ||
+	       snapshot_closed_month(snapshot, period_first_day(PERIOD_MONTH, first_day - 1));
+}
+
+/* Lists the months outside the period in which its commission can have been posted. */
+static struct str_list nearby_months(struct view *v, int32_t end_day)
+{
+	int32_t first_day = v->route->first_day, today = (int32_t)(v->now_ms / MS_PER_DAY);
+	struct str_list months = { 0 };
+
+	for (int32_t day = period_first_day(PERIOD_MONTH, first_day - NEARBY_DAYS);
+	     day < MAX(end_day, today) + NEARBY_DAYS; day = period_end(PERIOD_MONTH, day)) {
+		bool outside = day >= end_day || period_end(PERIOD_MONTH, day) <= first_day;
+
+		if (outside &&
+		    (day < end_day + NEARBY_DAYS || takes_late_postings(v->snapshot, day)))
+			LIST_APPEND(v->arena, months, view_period(v, PERIOD_MONTH, day));
+	}
+	return months;
+}
+
+/* The list must contain the period's own months, grouped by payee. */
+static struct rc add_nearby_months(struct view *v, struct order_search *s,
+                                   struct line_sources *list, int32_t end_day)
+{
+	struct str_list months = nearby_months(v, end_day);
+	struct line_sources payees = { 0 };
 	struct str payee_id = { 0 };
 
-	for (unsigned i = 0, own_count = list->count; i < own_count; i++) {
-		struct line_source source = list->items[i];
-
-		if (!is_in_scope(&source) || str_eq(source.key.parts[0], payee_id))
+	FOR_EACH (const struct line_source, source, *list) {
+		if (!is_in_scope(source) || str_eq(source->key.parts[0], payee_id))
 			continue;
-		payee_id = source.key.parts[0];
-		source.nearby = true;
-		for (int32_t day = first_day - NEARBY_DAYS; day < end_day + NEARBY_DAYS;
-		     day = period_end(PERIOD_MONTH, day))
-			if (day >= end_day || period_end(PERIOD_MONTH, day) <= first_day)
-				add_sources(v, list, source, payee_id,
-				            view_period(v, PERIOD_MONTH, day));
+		payee_id = source->key.parts[0];
+		ARENA_APPEND(v->arena, payees, *source);
+	}
+	s->incomplete = (int64_t)payees.count * months.count > view_limit(v, MAX_PAYEE_MONTHS);
+	if (s->incomplete)
+		return OK;
+	FOR_EACH (struct line_source, source, payees) {
+		source->nearby = true;
+		FOR_EACH (const struct str, month, months)
+			add_sources(v, list, *source, source->key.parts[0], *month);
 	}
 	return query_run(v->query);
 }
@@ -330,7 +360,9 @@ static struct rc find_orders(struct view *v, struct order_search *s)
 		add_own_months(v, &s->filter, &sources, payees.items[i], end);
 	TRY(query_run(v->query));
 	if (s->reads_nearby_months)
-		TRY(add_nearby_months(v, &sources, end));
+		TRY(add_nearby_months(v, s, &sources, end));
+	if (s->incomplete)
+		return OK;
 	if (s->indexed) {
 		TRY(s->reach == ALL_ORDERS
 		            ? add_orders_of_days(v, s)

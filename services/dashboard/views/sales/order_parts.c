@@ -86,6 +86,8 @@ struct rc parts_of_orders(struct view *v)
 		json_put_bool(&v->json, "orders_missing", true);
 	if (order_search_commission_differs(v, &s, whole))
 		json_put_bool(&v->json, "commission_differs", true);
+	if (order_search_may_lack_commission(v, &s))
+		json_put_bool(&v->json, "other_months_skipped", true);
 	sorter_skip(s.rows, parts_begin(v, whole, (unsigned)sorter_count(s.rows)));
 	for (int64_t i = 0; i < r->count && (next = sorter_next(s.rows)) != NULL; i++) {
 		struct order_row row;

@@ -224,7 +224,7 @@ bool order_search_commission_differs(const struct view *v, const struct order_se
 
 /* A day's commission can be posted in another month, for example after a late event or under a
  * quarterly plan. Such postings can cancel each other, so the aggregate may not reveal them. */
-static bool may_lack_commission(const struct view *v, const struct order_search *s)
+bool order_search_may_lack_commission(const struct view *v, const struct order_search *s)
 {
 	return v->route->period_kind < PERIOD_MONTH && !s->reads_nearby_months &&
 	       lists_commission(v, s);
@@ -283,10 +283,5 @@ struct rc order_search_run(struct view *v, struct order_search *s, const struct 
 	if (!s->incomplete && order_search_is_partial(s, whole) &&
 	    (s->indexed || v->route->format != FORMAT_JSON))
 		TRY(widen(v, s, ALL_ORDERS, false));
-	if (!may_lack_commission(v, s))
-		return OK;
-	if (payee || few_payees || v->unlimited)
-		return widen(v, s, s->reach, true);
-	s->incomplete = download_over_limit(v);
-	return OK;
+	return order_search_may_lack_commission(v, s) ? widen(v, s, s->reach, true) : OK;
 }
