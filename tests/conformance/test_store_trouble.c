@@ -369,6 +369,16 @@ static void test_emptied(void **state)
 	assert_int_equal(flush(R_EMPTY, 1), STORE_OK);
 }
 
+/* Kvrocks skips a key at the start of each page if the previous page has been deleted. */
+static void test_wipe_of_several_pages(void **state)
+{
+	(void)state;
+	shell("seq 2500 | sed 's/.*/SET t:doc:& old/' | redis-cli -e -p %d >/dev/null",
+	      server_port);
+	wipe(1);
+	shell("test \"$(seq -f t:doc:%%g 2500 | xargs redis-cli -p %d EXISTS)\" = 0", server_port);
+}
+
 static void test_functions_missing(void **state)
 {
 	struct shard_meta meta;
@@ -774,6 +784,7 @@ int main(void)
 		TEST(test_killed_between),
 		TEST(test_frozen),
 		TEST(test_emptied),
+		TEST(test_wipe_of_several_pages),
 		TEST(test_functions_missing),
 		TEST(test_functions_of_another_build),
 		TEST(test_replica),

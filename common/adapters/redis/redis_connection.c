@@ -384,7 +384,8 @@ static struct rc check_info(struct redis_connection *c, struct str info, int dat
 	struct str rest = version;
 	int64_t major;
 
-	if (kvrocks_version(info).ptr)
+	c->is_kvrocks = kvrocks_version(info).ptr != NULL;
+	if (c->is_kvrocks)
 		TRY(kvrocks_check(info, database));
 	else if (!str_to_i64(str_split(&rest, '.'), &major) || major < REDIS_VERSION_LEAST)
 		return rc_fail(RC_REFUSED,

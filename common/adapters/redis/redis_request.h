@@ -48,6 +48,7 @@ struct request {
 	int32_t partitions;       /* wipe */
 	char scan[24];            /* wipe: the scan's cursor; "": not begun */
 	uint32_t look;            /* wipe: of the route on which that cursor counts */
+	bool has_removed;         /* The wipe's current scan has removed a key. */
 	struct damage_mark mark;
 	struct happening *answer; /* The lane holds it back until it has read the evictions. */
 	struct command command;   /* the lane's: where it stands in the buffer */

@@ -92,7 +92,20 @@ static struct rc remove_ours(struct wiping *w, const redisReply *keys)
 		command_add(&c, key);
 		count++;
 	}
+	w->request->has_removed |= count > 0;
 	return count ? end_wipe(w, &c) : OK;
+}
+
+/* Kvrocks skips the next key if the key at the cursor has been deleted, so its scan is repeated
+ * until it finds nothing to remove. */
+static bool ends_wipe(struct wiping *w)
+{
+	bool repeats = w->connection->is_kvrocks && w->request->has_removed;
+
+	if (strcmp(w->request->scan, "0") != 0)
+		return false;
+	w->request->has_removed = false;
+	return !repeats;
 }
 
 /* The shard's due-time index, known by its name. Also the first look at the claim. */
@@ -126,7 +139,7 @@ static struct rc wipe_some(struct wiping *w, bool *done)
 		rc = remove_ours(w, reply->element[1]);
 		freeReplyObject(reply);
 		TRY(rc);
-		*done = strcmp(w->request->scan, "0") == 0;
+		*done = ends_wipe(w);
 	}
 	if (!*done)
 		return OK;
