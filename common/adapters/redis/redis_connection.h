@@ -48,7 +48,7 @@ struct redis_connection {
 
 	struct redis_sentinel *sentinel; /* NULL until the first opening in Sentinel mode */
 	int64_t role_checked_ms;
-	bool is_kvrocks;             /* This is not known where it only reads. */
+	bool is_kvrocks;             /* Only connections that write set this flag. */
 	bool saw_primary;            /* The address has led to a primary at some time. */
 	const char *timeout_setting; /* The setting that a timeout error names. */
 };

@@ -296,8 +296,8 @@ static struct rc add_orders_of_payees(struct view *v, struct order_search *s,
 	return OK;
 }
 
-/* Late commission is posted in the first payable month, or in the first month that was then open.
- * Without the reference data, that can be any month. */
+/* Late commission is posted in the first payable month, or in the earliest month that is open when
+ * it arrives. Without the reference data, any month must be assumed to qualify. */
 static bool takes_late_postings(const struct reference_snapshot *snapshot, int32_t first_day)
 {
 	return !snapshot->loaded || first_day == reference_payable_day(&snapshot->reference) ||
@@ -305,7 +305,7 @@ static bool takes_late_postings(const struct reference_snapshot *snapshot, int32
 	       snapshot_closed_month(snapshot, period_first_day(PERIOD_MONTH, first_day - 1));
 }
 
-/* Lists the months outside the period in which its commission can have been posted. */
+/* Lists the other months that may contain postings for the period's events. */
 static struct str_list nearby_months(struct view *v, int32_t end_day)
 {
 	int32_t first_day = v->route->first_day, today = (int32_t)(v->now_ms / MS_PER_DAY);

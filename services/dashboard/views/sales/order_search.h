@@ -33,7 +33,7 @@ enum order_reach {
 struct order_search {
 	struct share_filter filter;
 	enum order_reach reach;
-	bool reads_nearby_months; /* Other months that can hold its commission are read too. */
+	bool reads_nearby_months; /* The search also reads postings outside the period. */
 	/* A breakdown by order fills `rows` with struct order_row, largest payments and refunds first.
 	 * A breakdown by channel fills `channels` with struct channel_cash instead. */
 	struct sorter *rows;
@@ -60,7 +60,7 @@ bool order_search_is_partial(const struct order_search *, const struct figures *
 /* The aggregates go by each event's day, and include pay that belongs to no order. */
 bool order_search_commission_differs(const struct view *, const struct order_search *,
                                      const struct figures *whole);
-/* Returns true if a day's or week's commission has not been searched for in other months. */
+/* Returns true if the search lists a day's or week's commission but has not read other months. */
 bool order_search_may_lack_commission(const struct view *, const struct order_search *);
 
 #endif
