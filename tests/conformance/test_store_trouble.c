@@ -379,6 +379,42 @@ static void test_wipe_of_several_pages(void **state)
 	shell("test \"$(seq -f t:doc:%%g 2500 | xargs redis-cli -p %d EXISTS)\" = 0", server_port);
 }
 
+/* Stores a key of this shard out of two, whose name sorts by the number. */
+static void put_numbered_key(unsigned number, int32_t partition)
+{
+	char key[32], command[64];
+	unsigned suffix = 0;
+
+	do
+		snprintf(key, sizeof(key), "doc:%05u-%u", number, suffix++);
+	while (worker_partition(&conformance_worker, str_from_c(key), 2) != partition);
+	snprintf(command, sizeof(command), "SET t:%s old", key);
+	order(command);
+}
+
+/* Shard 0's only key follows the 4,000 keys that its wipe reads in one step. Shard 1's wipe deletes
+ * those keys before the next step. */
+static void test_wipes_at_the_same_time(void **state)
+{
+	(void)state;
+	for (unsigned i = 0; i < 4000; i++)
+		put_numbered_key(i, 1);
+	put_numbered_key(4000, 0);
+	for (int32_t p = 0; p < 2; p++) {
+		port[0].claim(port[0].self, p, ++ticket, "tx-a");
+		happening_release(answer(0));
+	}
+	for (int32_t p = 0; p < 2; p++)
+		port[0].wipe(port[0].self, p, 2, ticket);
+	for (int32_t p = 0; p < 2; p++) {
+		struct happening *h = answer(0);
+
+		assert_true(rc_ok(h->rc));
+		happening_release(h);
+	}
+	shell("test -z \"$(redis-cli -p %d KEYS 't:doc:*')\"", server_port);
+}
+
 static void test_functions_missing(void **state)
 {
 	struct shard_meta meta;
@@ -785,6 +821,7 @@ int main(void)
 		TEST(test_frozen),
 		TEST(test_emptied),
 		TEST(test_wipe_of_several_pages),
+		TEST(test_wipes_at_the_same_time),
 		TEST(test_functions_missing),
 		TEST(test_functions_of_another_build),
 		TEST(test_replica),

@@ -11,7 +11,7 @@
 
 struct request *request_new(enum request_kind kind, int32_t partition, uint64_t ticket)
 {
-	struct request *r = job_new(sizeof(*r));
+	struct request *r = job_new(sizeof(*r) + (kind == REQUEST_WIPE ? CURSOR_KEY_BYTES : 0));
 
 	r->kind = kind;
 	r->partition = partition;

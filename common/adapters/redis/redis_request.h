@@ -14,6 +14,9 @@
 #include "common/adapters/redis/redis_command.h"
 #include "common/adapters/redis/redis_store.h"
 
+/* This exceeds the length of every key that Tallyworks writes. */
+#define CURSOR_KEY_BYTES 4096
+
 enum request_kind {
 	REQUEST_CLAIM,
 	REQUEST_UNCLAIM,
@@ -48,11 +51,13 @@ struct request {
 	int32_t partitions;       /* wipe */
 	char scan[24];            /* wipe: the scan's cursor; "": not begun */
 	uint32_t look;            /* wipe: of the route on which that cursor counts */
-	bool has_removed;         /* The wipe's current scan has removed a key. */
+	bool has_gap;             /* The wipe's current scan may have skipped a key. */
 	struct damage_mark mark;
 	struct happening *answer; /* The lane holds it back until it has read the evictions. */
 	struct command command;   /* the lane's: where it stands in the buffer */
 	bool tears;               /* the lane's: it is answered when R is marked `torn` */
+	size_t cursor_key_len;    /* 0 if the wipe does not need to check cursor_key. */
+	char cursor_key[];        /* The last key that a wipe has listed on Kvrocks. */
 };
 
 /* How a request ended, where there is no answer to read. */

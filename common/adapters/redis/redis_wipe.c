@@ -6,16 +6,19 @@
  */
 #include "common/adapters/redis/redis_wipe.h"
 
+#include "common/adapters/redis/redis_calls.h"
 #include "common/adapters/redis/redis_flush.h"
 
 #define SCAN_COUNT 1000
 #define SCANS_A_STEP 4
+#define REPLY_BYTES 65536
 
 struct wiping {
 	struct redis_connection *connection;
 	const struct redis_options *options;
 	const struct worker *worker;
 	struct request *request;
+	struct arena *replies;
 	struct buf buf;
 };
 
@@ -31,20 +34,56 @@ static bool is_ours(const struct wiping *w, struct str key)
 	       w->request->partition;
 }
 
-static struct rc scan(struct wiping *w, redisReply **out)
+/* Kvrocks resumes a scan after the last key of the previous page, and skips the next key if that
+ * one has been deleted. This function sends the SCAN in w->buf, and checks in the same transaction
+ * that the previous page's last key still exists. */
+static struct rc read_page_checked(struct wiping *w, redisReply **out)
 {
-	redisReply *reply = NULL;
+	struct redis_call call = { .count = 2 };
+	struct command c;
 
+	command_begin_counted(&c, &w->buf, 2);
+	command_add_lit(&c, "EXISTS");
+	command_add(&c, str_of(w->request->cursor_key, w->request->cursor_key_len));
+	call.commands = buf_str(&w->buf);
+	redis_call_append(&call, w->connection);
+	TRY(redis_connection_send(w->connection));
+	TRY(redis_call_receive(&call, w->connection, w->replies));
+	if (call.answer->type == REDIS_REPLY_ERROR)
+		return redis_fail_reply(call.answer);
+	w->request->has_gap |= call.answer->element[1]->integer == 0;
+	*out = call.answer->element[0];
+	return OK;
+}
+
+static void remember_cursor_key(struct request *r, const redisReply *keys)
+{
+	struct str last = str_of(keys->element[keys->elements - 1]->str,
+	                         keys->element[keys->elements - 1]->len);
+
+	r->cursor_key_len = last.len <= CURSOR_KEY_BYTES ? last.len : 0;
+	memcpy(r->cursor_key, last.ptr, r->cursor_key_len);
+}
+
+static struct rc scan(struct wiping *w, const redisReply **keys_out)
+{
+	redisReply *page = NULL;
+
+	arena_clear(w->replies);
 	buf_clear(&w->buf);
 	command_scan(&w->buf, str_from_c(w->request->scan), w->options->prefix, false, STR(""),
 	             SCAN_COUNT);
-	TRY(redis_connection_ask(w->connection, buf_str(&w->buf), NULL, &reply));
-	if (reply->type != REDIS_REPLY_ARRAY || reply->elements != 2 ||
-	    reply->element[0]->len >= sizeof(w->request->scan)) {
-		freeReplyObject(reply);
+	if (w->request->cursor_key_len)
+		TRY(read_page_checked(w, &page));
+	else
+		TRY(redis_connection_ask(w->connection, buf_str(&w->buf), w->replies, &page));
+	if (page->type != REDIS_REPLY_ARRAY || page->elements != 2 ||
+	    page->element[0]->len >= sizeof(w->request->scan))
 		return rc_fail(RC_PROTOCOL, "Redis: unexpected reply to SCAN");
-	}
-	*out = reply;
+	memcpy(w->request->scan, page->element[0]->str, page->element[0]->len + 1);
+	*keys_out = page->element[1];
+	if (w->connection->is_kvrocks && (*keys_out)->elements)
+		remember_cursor_key(w->request, *keys_out);
 	return OK;
 }
 
@@ -92,20 +131,25 @@ static struct rc remove_ours(struct wiping *w, const redisReply *keys)
 		command_add(&c, key);
 		count++;
 	}
-	w->request->has_removed |= count > 0;
 	return count ? end_wipe(w, &c) : OK;
 }
 
-/* Kvrocks skips the next key if the key at the cursor has been deleted, so its scan is repeated
- * until it finds nothing to remove. */
-static bool ends_wipe(struct wiping *w)
+static void begin_scan(struct request *r)
 {
-	bool repeats = w->connection->is_kvrocks && w->request->has_removed;
+	memcpy(r->scan, "0", 2);
+	r->cursor_key_len = 0;
+	r->has_gap = false;
+}
 
-	if (strcmp(w->request->scan, "0") != 0)
+/* A scan that may have skipped a key is repeated. */
+static bool ends_wipe(struct request *r)
+{
+	if (strcmp(r->scan, "0") != 0)
 		return false;
-	w->request->has_removed = false;
-	return !repeats;
+	if (!r->has_gap)
+		return true;
+	begin_scan(r);
+	return false;
 }
 
 /* The shard's due-time index, known by its name. Also the first look at the claim. */
@@ -127,19 +171,15 @@ static struct rc wipe_some(struct wiping *w, bool *done)
 		if (w->request->partitions)
 			TRY(redis_announce_rebuild(w->connection, w->options,
 			                           w->request->partition));
-		memcpy(w->request->scan, "0", 2);
+		begin_scan(w->request);
 	}
 	*done = w->request->partitions == 0;
 	for (unsigned i = 0; i < SCANS_A_STEP && !*done; i++) {
-		redisReply *reply = NULL;
-		struct rc rc;
+		const redisReply *keys = NULL;
 
-		TRY(scan(w, &reply));
-		memcpy(w->request->scan, reply->element[0]->str, reply->element[0]->len + 1);
-		rc = remove_ours(w, reply->element[1]);
-		freeReplyObject(reply);
-		TRY(rc);
-		*done = ends_wipe(w);
+		TRY(scan(w, &keys));
+		TRY(remove_ours(w, keys));
+		*done = ends_wipe(w->request);
 	}
 	if (!*done)
 		return OK;
@@ -150,10 +190,12 @@ static struct rc wipe_some(struct wiping *w, bool *done)
 struct rc redis_wipe_step(const struct redis_route *route, const struct worker *worker,
                           struct request *request, bool *done)
 {
+	SCOPED_ARENA(replies, REPLY_BYTES);
 	struct wiping w = { .connection = route->connection,
 		            .options = route->options,
 		            .worker = worker,
-		            .request = request };
+		            .request = request,
+		            .replies = &replies };
 	struct rc rc;
 
 	*done = false;
