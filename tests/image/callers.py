@@ -40,7 +40,7 @@ class Caller:
 
     def retry_until(self, status, path, body=None, timeout_s=120):
         def succeeds():
-            with suppress(ConnectionError, ssl.SSLEOFError):
+            with suppress(ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
                 return self.request(path, body)[0] == status
             return False
         ctl.eventually(succeeds, f"{path} does not return {status}", timeout_s)
