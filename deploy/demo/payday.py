@@ -43,6 +43,16 @@ def shared_prizes(scores: dict[str, int]) -> Counter[str]:
     return +won
 
 
+def statement_differences(found: dict[str, int], *earnings: dict[str, int]) -> list[str]:
+    """Compares each payee's payable amount with the sum of the expected earnings."""
+    wanted: Counter[str] = Counter()
+    for part in earnings:
+        wanted.update(part)  # Adding counters would drop payees whose refunds exceed their pay.
+    return [f"statement of {payee_id}: {found.get(payee_id)}, not {wanted[payee_id]}"
+            for payee_id in sorted(found.keys() | wanted.keys())
+            if found.get(payee_id, 0) != wanted[payee_id]]
+
+
 class Payday:
     def __init__(self, market: Market, books: Books, leads: Books) -> None:
         self.market, self.place = market, market.place
@@ -121,14 +131,12 @@ class Payday:
         return shared_prizes(self.visits) + shared_prizes(collected)
 
     def compare_statements(self) -> int:
-        wanted = Counter(self.pay) + Counter({PAYEE: sum(self.commissions())}) + self.prizes()
-        wanted += self.schemes.earned()
         found = {}
         for record in kafka.read(self.place.brokers, self.place.topic("statements")):
             data = json.loads(record.value or b"{}")["data"]
             found[data["payee_id"]] = data["payable"]
-        for payee_id in found.keys() | wanted.keys():
-            self.expect(f"statement of {payee_id}", found.get(payee_id), wanted.get(payee_id))
+        self.problems += statement_differences(found, self.pay, {PAYEE: sum(self.commissions())},
+                                               self.prizes(), self.schemes.earned())
         return len(found)
 
     def compare_teams(self) -> None:
