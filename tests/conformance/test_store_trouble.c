@@ -369,7 +369,7 @@ static void test_emptied(void **state)
 	assert_int_equal(flush(R_EMPTY, 1), STORE_OK);
 }
 
-/* Kvrocks skips a key at the start of each page if the previous page has been deleted. */
+/* Kvrocks skips a page's first key if the previous page's last key has been deleted. */
 static void test_wipe_of_several_pages(void **state)
 {
 	(void)state;
@@ -379,7 +379,7 @@ static void test_wipe_of_several_pages(void **state)
 	shell("test \"$(seq -f t:doc:%%g 2500 | xargs redis-cli -p %d EXISTS)\" = 0", server_port);
 }
 
-/* Stores a key of this shard out of two, whose name sorts by the number. */
+/* Stores a key in partition 0 or 1. The number determines its position in the sort order. */
 static void put_numbered_key(unsigned number, int32_t partition)
 {
 	char key[32], command[64];

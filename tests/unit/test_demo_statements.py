@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The demo's check of statements, including those that only some days' samples contain."""
+"""The demo compares statements correctly, even if their amounts are negative or zero."""
 import sys
 import unittest
 from pathlib import Path

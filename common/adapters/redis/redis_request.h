@@ -56,7 +56,7 @@ struct request {
 	struct happening *answer; /* The lane holds it back until it has read the evictions. */
 	struct command command;   /* the lane's: where it stands in the buffer */
 	bool tears;               /* the lane's: it is answered when R is marked `torn` */
-	size_t cursor_key_len;    /* 0 if the wipe does not need to check cursor_key. */
+	size_t cursor_key_len;    /* This is 0 if there is no cursor_key to check. */
 	char cursor_key[];        /* The last key that a wipe has listed on Kvrocks. */
 };
 
