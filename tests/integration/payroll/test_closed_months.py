@@ -178,6 +178,26 @@ def check_target_without_awards(company):
     must("closed months (2026-01)" in output, output)
 
 
+def check_draw_after_award(company):
+    """February pays 300 and a pool of 600, so its guarantee matters only without the pool."""
+    february = {"valid_from": "2026-02-01", "valid_to": "2026-03-01"}
+    company.publish(POOL | february, team("u"), target("u", 25_000_00), person("b", "u"),
+                    guarantee("b", 500_00, **february))
+    company.send(*sale("b", "b", 30_000_00, "02-10"))
+    company.settle("post", "--cause", "draw:a")
+    company.close("02")
+    company.must_pay("02", b=900_00)
+    company.publish(target("u", 50_000_00), guarantee("b", 700_00, **february))
+    company.must_list(b=-600_00)
+    company.settle("post", "--cause", "pool:u")
+    warnings = company.close("03", "--dry-run")["warnings"]
+    must(amounts(warnings, "late_draw") == {"b": 200_00}, f"{warnings}")
+    company.settle("post", "--cause", "draw:b")
+    company.close("03")
+    company.must_pay("03", b=700_00 - 900_00)
+    company.must_list()
+
+
 def test():
     with Stage("closed-months") as stage:
         company = Company(
@@ -205,6 +225,7 @@ def test():
         company = Company(stage, team("t"), person("a", "t"), guarantee("a", 100_00))
         with Fleet(company.place, stage.logs, workers=PAYROLL):
             check_target_without_awards(company)
+            check_draw_after_award(company)
 
 
 if __name__ == "__main__":
