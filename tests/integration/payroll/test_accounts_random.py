@@ -17,6 +17,15 @@ MONTHS = [f"2026-{month:02}" for month in range(3, 13)]
 MIN_MONTHS = 3
 
 
+def return_to_debtor(clerk):
+    """An offset needs pay that is owed. Random returns can have used up any one payment."""
+    remainders = {payment: amount - clerk.undone[payment]
+                  for payment, amount in clerk.payments.items() if payment[0] == DEBTOR}
+    payment = max(remainders, key=remainders.get)
+    if remainders[payment]:
+        clerk.enter_return(payment, min(5000, remainders[payment]), is_stated=True)
+
+
 def play_month(place, runs, clerk, month):
     """The amounts repeat, so that a return can fit several payments."""
     random = clerk.random
@@ -26,8 +35,8 @@ def play_month(place, runs, clerk, month):
         missing = [kind for kind in ENTRY_KINDS if not clerk.succeeded[kind]]
         kinds = [*missing, "return", "void", *random.choices(ENTRY_KINDS, k=4)]
         for kind in random.sample(kinds, len(kinds)):
-            if kind == "offset" and kind in missing:  # An offset needs pay that is owed.
-                clerk.enter_return((DEBTOR, "close", MONTHS[0]), 5000, is_stated=True)
+            if kind == "offset" and kind in missing:
+                return_to_debtor(clerk)
             clerk.attempt(kind)
     sell(place, f"{month[5:]}-25", ann=1000)
     for payee, amount in (("bob", "-7"), (DEBTOR, "-40")):
