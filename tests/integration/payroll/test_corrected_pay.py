@@ -125,7 +125,7 @@ def read(place: Place) -> tuple[list[dict], Counter[str]]:
     with Redis(place.redis_url) as redis:
         keys = redis.keys(f"{place.redis_prefix}pay:*")
         for key, fields in zip(keys, redis.hashes(keys)):
-            posted[key.split(":")[-2]] += int(fields["payable"])
+            posted[key.split(":")[-2]] += int(fields.get("payable", 0))
     return orders, posted
 
 
