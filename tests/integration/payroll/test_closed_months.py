@@ -176,6 +176,7 @@ def check_target_without_awards(company):
     company.must_list()
     output = company.publish(target("t", 600_00), guarantee("a", 200_00, valid_from="2026-01-01"))
     must("closed months (2026-01)" in output, output)
+    company.settle("post", "--cause", "draw:a")
 
 
 def check_draw_after_award(company):
@@ -184,7 +185,6 @@ def check_draw_after_award(company):
     company.publish(POOL | february, team("u"), target("u", 25_000_00), person("b", "u"),
                     guarantee("b", 500_00, **february))
     company.send(*sale("b", "b", 30_000_00, "02-10"))
-    company.settle("post", "--cause", "draw:a")
     company.close("02")
     company.must_pay("02", b=900_00)
     company.publish(target("u", 50_000_00), guarantee("b", 700_00, **february))
