@@ -141,7 +141,7 @@ static void begin_scan(struct request *r)
 	r->has_gap = false;
 }
 
-/* Returns true if the scan is complete. If it ended but may have skipped a key, restarts it. */
+/* Returns true if the scan is complete. A scan that may have skipped a key is started again. */
 static bool ends_wipe(struct request *r)
 {
 	if (strcmp(r->scan, "0") != 0)
