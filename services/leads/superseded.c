@@ -31,15 +31,16 @@
 
 /* ---- version 8: rules depend on the event's format -------------------------- */
 
-static void v8_omit_nothing(struct prospect_lead *lead)
+static void v8_keep_lead(struct prospect_lead *lead)
 {
 }
 
-/* Registrations and complaints do not remember their units, so the upgrade recovers them. */
+/* These counts do not remember their units, so the upgrade recovers them. */
 static void v8_keep_pin(const struct customer_context *ctx, const struct pinned_count *count)
 {
 	struct tallyworks_item_recalculated control = {
 		.customer_key = ctx->customer_key,
+		.lead_id = count->lead_id,
 		.visit_id = count->visit_id,
 		.complaint_id = count->complaint_id,
 		.has_counted_at_ms = true,
@@ -395,8 +396,9 @@ static bool v1_is_overruled(const struct customer_context *ctx,
 	.retract_assignment = v8_retract_assignment, \
 	.keep_pin = v8_keep_pin, \
 	.keep_visit_scopes = v8_keep_visit_scopes, \
-	.omit_worked = v8_omit_nothing, \
-	.omit_only_owner = v8_omit_nothing
+	.keep_counted_time = v8_keep_lead, \
+	.omit_worked = v8_keep_lead, \
+	.omit_only_owner = v8_keep_lead
 
 #define VERSION_7 VERSION_8, \
 	.has_contact_rules = no_event, \

@@ -63,6 +63,7 @@ struct rules {
 
 	/* Organizational units */
 	void (*keep_pin)(const struct customer_context *, const struct pinned_count *);
+	void (*keep_counted_time)(struct prospect_lead *);
 	void (*keep_visit_scopes)(const struct customer_context *, struct str lead_id);
 
 	/* Deadlines */
@@ -156,6 +157,7 @@ static inline void visits_move_later(const struct customer_context *ctx, struct 
 	.move_visits = visits_move_later, \
 	.follow_lead = visits_follow_lead, \
 	.keep_pin = unit_check_keep_pin, \
+	.keep_counted_time = lead_keep_counted_time, \
 	.keep_visit_scopes = visits_keep_scopes, \
 	.count_outcome = deadline_count_outcome, \
 	.end_deadline = deadline_end, \

@@ -22,13 +22,13 @@ struct unit_check {
 #define UNITS_OF(counted) \
 	((struct units){ (counted)->team_id, (counted)->city_id, (counted)->region_id })
 
-/* A visit's registration, or a complaint's opening or resolution, which stores a pin instead of its
- * payee's units. */
+/* An old lead's assignment, a visit's registration, or a complaint's opening or resolution, which
+ * stores a pin instead of its payee's units. */
 struct pinned_count {
 	struct placement placement;
 	bool *has_pin;
 	int64_t *pin;
-	struct str visit_id, complaint_id;
+	struct str lead_id, visit_id, complaint_id;
 	bool is_resolution;
 };
 

@@ -7,6 +7,7 @@
 #include "services/leads/customers/survey.h"
 #include "services/leads/deals/opportunity.h"
 #include "services/leads/leads/enquiry.h"
+#include "services/leads/leads/funnel.h"
 #include "services/leads/leads/lead_units.h"
 #include "services/leads/leads/visit_units.h"
 
@@ -68,15 +69,20 @@ static void move_items(struct unit_check *check, struct item_ids ids)
 static struct verdict restore_pin(const struct customer_context *ctx,
                                   const struct tallyworks_item_recalculated *request)
 {
+	struct prospect_lead *lead = customer_item_locate(ctx, ITEM_LEAD, request->lead_id);
 	struct prospect_visit *visit = customer_item_locate(ctx, ITEM_VISIT, request->visit_id);
 	struct prospect_complaint *complaint =
 		customer_item_locate(ctx, ITEM_COMPLAINT, request->complaint_id);
 	struct pinned_count count;
 
-	if (!visit && !complaint)
+	if (lead)
+		count = lead_assignment(lead);
+	else if (visit)
+		count = visit_registration(visit);
+	else if (complaint)
+		count = complaint_count(complaint, request->is_resolution);
+	else
 		return SKIP("no such item");
-	count = visit ? visit_registration(visit)
-	              : complaint_count(complaint, request->is_resolution);
 	if (*count.has_pin || count.placement.at_ms != request->counted_at_ms)
 		return SKIP("the units are known");
 	*count.has_pin = true;

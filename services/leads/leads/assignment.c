@@ -144,7 +144,7 @@ static void set_owner(const struct customer_context *ctx, struct prospect_lead *
 	remember_owner(ctx, lead, payee_id);
 	rules_of(ctx->ref)->omit_only_owner(lead);
 	funnel_credit_owner(ctx, lead, payee_id, time_ms);
-	lead_count(ctx, lead, payee_id, time_ms, &one_assignment);
+	lead_count_owner(ctx, lead);
 }
 
 void lead_resume(const struct customer_context *ctx, struct prospect_lead *lead)
@@ -202,6 +202,7 @@ void lead_activate(const struct customer_context *ctx, struct prospect_lead *lea
 
 void lead_renew_assignment(const struct customer_context *ctx, struct prospect_lead *lead)
 {
+	rules_of(ctx->ref)->keep_counted_time(lead);
 	lead->assigned_ms = ctx->event->time_ms;
 	if (customer_item_is(lead, STR("working")) &&
 	    MAX(lead_contact_ms(lead), lead->accepted_ms) < lead->assigned_ms)
@@ -423,6 +424,7 @@ static struct verdict reopen(const struct customer_context *ctx, struct prospect
 		lead_unassign(ctx, lead);
 		return APPLY;
 	}
+	rules_of(ctx->ref)->keep_counted_time(lead);
 	lead->assigned_ms = ctx->event->time_ms;
 	lead->internal.has_by_rota = lead->internal.by_rota = false;
 	start_work(ctx, lead);

@@ -75,6 +75,38 @@ void lead_count(const struct customer_context *ctx, struct prospect_lead *lead, 
 	count->has_missed = (count->missed += change->sla_missed) > 0;
 }
 
+struct pinned_count lead_assignment(struct prospect_lead *lead)
+{
+	struct prospect_lead_internal *internal = &lead->internal;
+	int64_t time_ms = internal->has_counted_ms ? internal->counted_ms : lead->assigned_ms;
+
+	return (struct pinned_count){ { lead->payee_id, .at_ms = time_ms },
+		                      &internal->has_pin,
+		                      &internal->pin,
+		                      .lead_id = lead->lead_id };
+}
+
+void lead_count_owner(const struct customer_context *ctx, struct prospect_lead *lead)
+{
+	struct pinned_count count;
+
+	lead_count(ctx, lead, lead->payee_id, lead->assigned_ms,
+	           &(struct lead_figures){ .leads_assigned = 1 });
+	if (counts_owner(lead))
+		return;
+	lead->internal.has_counted_ms = false;
+	lead->internal.counted_ms = 0;
+	count = lead_assignment(lead);
+	rules_of(ctx->ref)->keep_pin(ctx, &count);
+}
+
+void lead_keep_counted_time(struct prospect_lead *lead)
+{
+	if (!counts_owner(lead))
+		time_first(&lead->internal.has_counted_ms, &lead->internal.counted_ms,
+		           lead->assigned_ms);
+}
+
 bool lead_uncount_assignment(const struct customer_context *ctx, struct prospect_lead *lead,
                              struct str payee_id, int64_t time_ms)
 {
@@ -269,6 +301,17 @@ void funnel_credit_owner(const struct customer_context *ctx, struct prospect_lea
 		funnel_move_to_owner(ctx, lead, payee_id, time_ms);
 }
 
+static void count_assignment(const struct customer_context *ctx, struct prospect_lead *lead,
+                             int64_t sign)
+{
+	struct pinned_count count = lead_assignment(lead);
+	struct prospect_scope named = lead_scope(lead);
+	struct prospect_scope scope = scope_at(ctx, &named, lead->payee_id, count.placement.at_ms);
+
+	scope_set_units(&scope, pinned_count_units(ctx->ref, &count));
+	scope_count(ctx, &scope, &(struct lead_figures){ .leads_assigned = sign });
+}
+
 static void count_all(const struct customer_context *ctx, struct prospect_lead *lead, int64_t sign)
 {
 	int64_t steps = lead->internal.funnel;
@@ -287,8 +330,7 @@ static void count_all(const struct customer_context *ctx, struct prospect_lead *
 	}
 	/* A lead from an earlier logic version shows only its current assignment. */
 	if (!counts_owner(lead) && lead->payee_id.ptr)
-		lead_count(ctx, lead, lead->payee_id, lead->assigned_ms,
-		           &(struct lead_figures){ .leads_assigned = sign });
+		count_assignment(ctx, lead, sign);
 }
 
 void funnel_remove(const struct customer_context *ctx, struct prospect_lead *lead)

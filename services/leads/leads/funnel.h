@@ -10,7 +10,7 @@
 #define TALLY_LEADS_FUNNEL_H
 
 #include "common/domain/funnel_steps.h"
-#include "services/leads/core/context.h"
+#include "services/leads/core/unit_check.h"
 
 struct funnel_progress {
 	unsigned position;
@@ -47,6 +47,13 @@ void funnel_credit_owner(const struct customer_context *, struct prospect_lead *
 /* Counts an assignment, a return or a deadline's outcome for the payee and their units. */
 void lead_count(const struct customer_context *, struct prospect_lead *, struct str payee_id,
                 int64_t time_ms, const struct lead_figures *change);
+/* Counts the assignment to the lead's new owner. */
+void lead_count_owner(const struct customer_context *, struct prospect_lead *);
+/* Returns the count of the current assignment, for a lead from before logic version 6. Such a lead
+ * records no other counts. */
+struct pinned_count lead_assignment(struct prospect_lead *);
+/* Call this before `assigned_ms` changes without a new count. */
+void lead_keep_counted_time(struct prospect_lead *);
 /* Subtracts an assignment that lead_count() has added. Returns false if there is none. */
 bool lead_uncount_assignment(const struct customer_context *, struct prospect_lead *,
                              struct str payee_id, int64_t time_ms);

@@ -4,8 +4,10 @@
 
 A transfer is backdated between two equal sets of records, under the old rules. After the upgrade,
 corrections and a recalculation must leave all counts in the new city, and none in the old city.
+Voiding a lead from before logic version 6 must subtract its assignment where it was counted.
 """
 import json
+from datetime import date, timedelta
 
 from fixtures import ctl
 from fixtures.logic_versions import make_older
@@ -17,6 +19,7 @@ WORKERS = ("leads", "campaigns")
 CITIES = [{"kind": "city", "unit_id": city} for city in ("old", "new")]
 TEAM = {"kind": "team", "unit_id": "movers", "parent_id": "old"}
 PERSON = {"kind": "person", "payee_id": "ann", "team_id": "movers", "level": 1}
+NEXT_DAY = date.fromisoformat(ctl.DAY) + timedelta(days=1)
 VERSION = {"as_of": f"{ctl.DAY}T12:00:00Z"}
 
 
@@ -55,18 +58,53 @@ def totals(place, city):
     return {name: int(value) for name, value in (sales | leads).items() if int(value)}
 
 
-# contract: breakdowns.transfers
-def test():
+def transfer_between(stage, send_set):
+    """Returns an installation with one set of records before the transfer, and one after it."""
+    place = stage.place()
+    tallyctl(place, "topics", "create", "--partitions", str(ctl.PARTITIONS), "--reference",
+             str(ctl.write(stage, "company.json", [*ctl.PEOPLE, *CITIES, TEAM, PERSON])))
+    send_set(stage, place, "before")
+    # No worker runs yet, so the publication moves no records, as in 0.9.0.
+    transfer = TEAM | {"parent_id": "new", "valid_from": "2026-01-01"}
+    tallyctl(place, "publish", "--timeout", "1", str(ctl.write(stage, "move.json", [transfer])),
+             check=False)
+    send_set(stage, place, "after")
+    return place
+
+
+def lead(key, **more):
+    return event("lead.created", key, lead_id=key, channel_id="web", payee_id="ann", **more)
+
+
+def send_leads(stage, place, key):
+    send(stage, place, "leads", lead(key), lead(f"{key}-reopened"))
+
+
+def check_old_leads():
+    with Stage("recovered_leads") as stage:
+        place = transfer_between(stage, send_leads)
+        make_older(place, "leads", "leads", 5)
+        with Fleet(place, stage.logs, settings=ctl.SOON):
+            must(totals(place, "old") == totals(place, "new") == {"leads_assigned": 2},
+                 "the cities differ")
+            tallyctl(place, "logic", "advance", "--worker", "leads", "--to", "9", "--wait")
+            for key in ("before-reopened", "after-reopened"):
+                again = event("lead.assigned", key, lead_id=key, payee_id="ann")
+                again[1]["time"] = f"{NEXT_DAY}T09:00:00Z"
+                send(stage, place, "leads",
+                     event("lead.closed", key, 10, lead_id=key, reason="late"), again)
+            for key in ("before", "after", "before-reopened", "after-reopened"):
+                voided = event("lead.voided", key, lead_id=key, reason="test")
+                voided[1]["time"] = f"{NEXT_DAY}T12:00:00Z"
+                send(stage, place, "leads", voided)
+            found = totals(place, "old"), totals(place, "new")
+            must(found == ({}, {}), f"voided: {found}")
+            tallyctl(place, "verify")
+
+
+def check_records():
     with Stage("recovered_units") as stage:
-        place = stage.place()
-        tallyctl(place, "topics", "create", "--partitions", str(ctl.PARTITIONS), "--reference",
-                 str(ctl.write(stage, "company.json", [*ctl.PEOPLE, *CITIES, TEAM, PERSON])))
-        send_records(stage, place, "before")
-        # No worker runs yet, so the publication moves no records, as in 0.9.0.
-        transfer = TEAM | {"parent_id": "new", "valid_from": "2026-01-01"}
-        tallyctl(place, "publish", "--timeout", "1", str(ctl.write(stage, "move.json", [transfer])),
-                 check=False)
-        send_records(stage, place, "after")
+        place = transfer_between(stage, send_records)
         for worker in WORKERS:
             make_older(place, worker, worker, 8)
         with Fleet(place, stage.logs, settings=ctl.SOON):
@@ -89,6 +127,12 @@ def test():
             must(found == ({}, {"answers": 2, "marks": 8, "complaints": 2, "complaints_resolved": 2,
                                 "spend": 140}), f"recalculated: {found}")
             tallyctl(place, "verify")
+
+
+# contract: breakdowns.transfers
+def test():
+    check_records()
+    check_old_leads()
 
 
 if __name__ == "__main__":
