@@ -803,6 +803,7 @@ static void test_tries_count_deaths(void **state)
 	assert_false(claim(1, 0, "tx-b3").died); /* R has moved since */
 	try_offsets(1, 7, 8);
 	expect_tried(claim(0, 0, "tx-c"), 7, 8, 1);
+	rig->restart(rig, 1);
 	expect_tried(claim(1, 0, "tx-d"), 7, 8, 1);
 	try_offsets(1, 7, 8);
 	expect_tried(claim(0, 0, "tx-e"), 7, 8, 2);
@@ -810,6 +811,7 @@ static void test_tries_count_deaths(void **state)
 	flush = flush_of(0, 6, 7);
 	flush.release = true;
 	assert_int_equal(send_flush(0, &flush), STORE_OK);
+	rig->restart(rig, 1);
 	meta = claim(1, 0, "tx-f"); /* the last one let go */
 	assert_false(meta.died);
 	expect_tried(meta, 7, 8, 2);
@@ -819,6 +821,21 @@ static void test_tries_count_deaths(void **state)
 	expect_tried(check(0, 0), 8, 9, 1);
 	unclaim(0, 0, "");
 	assert_false(claim(1, 0, "tx-h").died);
+}
+
+/* An expelled process and its successor take the shard from each other in turns. */
+static void test_living_owners_have_not_crashed(void **state)
+{
+	char id[] = "tx-0";
+
+	(void)state;
+	claim(0, 0, id);
+	for (unsigned turn = 1; turn <= 2 * LIMIT_POISON_DEATHS; turn++) {
+		try_offsets((turn - 1) % 2, 7, 8);
+		id[3]++;
+		expect_tried(claim(turn % 2, 0, id), 7, 8, 1);
+	}
+	expect_tried(try_offsets(1, 0, 0), 7, 8, 0); /* The expelled process gives up. */
 }
 
 /* How many entries are there, and R. */
@@ -913,6 +930,7 @@ int suite_store(struct store_rig *of)
 		TEST(test_wipe_is_the_claimers),
 		TEST(test_try),
 		TEST(test_tries_count_deaths),
+		TEST(test_living_owners_have_not_crashed),
 		TEST(test_due),
 	};
 #undef TEST

@@ -18,6 +18,8 @@ struct store_rig {
 	/* Before each test: an empty store and two fresh ports (empty inboxes). */
 	void (*begin)(struct store_rig *);
 	void (*end)(struct store_rig *);
+	/* Replaces a port with that of a new process, which remembers no claims. */
+	void (*restart)(struct store_rig *, unsigned process);
 	struct store port[2];
 	struct inbox *inbox[2];
 	/* Lets a little time pass: a step of a schedule, or a sleep of some ms. */

@@ -29,6 +29,14 @@ struct rig_memory {
 	unsigned mutants;
 };
 
+static void bind_port(struct store_rig *rig, unsigned i)
+{
+	struct rig_memory *m = rig->self;
+
+	rig->port[i] =
+		memory_store_bind(&m->store, &m->parties[i], &conformance_worker, rig->inbox[i]);
+}
+
 static void begin(struct store_rig *rig)
 {
 	struct rig_memory *m = rig->self;
@@ -40,8 +48,7 @@ static void begin(struct store_rig *rig)
 	for (unsigned i = 0; i < 2; i++) {
 		m->parties[i] = (struct memory_party){ .number = i };
 		rig->inbox[i] = inbox_new();
-		rig->port[i] = memory_store_bind(&m->store, &m->parties[i], &conformance_worker,
-		                                 rig->inbox[i]);
+		bind_port(rig, i);
 	}
 }
 
@@ -98,9 +105,13 @@ static int mutant_is_noticed(struct store_rig *rig)
 int main(void)
 {
 	struct rig_memory m = { .seed = 0 };
-	struct store_rig rig = {
-		.self = &m, .begin = begin, .end = end, .pass = pass, .passes = 10000, .look = look
-	};
+	struct store_rig rig = { .self = &m,
+		                 .begin = begin,
+		                 .end = end,
+		                 .restart = bind_port,
+		                 .pass = pass,
+		                 .passes = 10000,
+		                 .look = look };
 	int failed = 0;
 
 	for (; m.seed <= SEEDS; m.seed++)

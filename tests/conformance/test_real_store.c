@@ -30,6 +30,22 @@ struct rig_redis {
 	unsigned tests;
 };
 
+static void open_port(struct store_rig *rig, unsigned i)
+{
+	struct rig_redis *r = rig->self;
+
+	assert_true(rc_ok(redis_store_new(&r->options, &conformance_worker, rig->inbox[i],
+	                                  &rig->port[i], &r->stores[i])));
+}
+
+static void restart(struct store_rig *rig, unsigned i)
+{
+	struct rig_redis *r = rig->self;
+
+	redis_store_free(r->stores[i]);
+	open_port(rig, i);
+}
+
 static void begin(struct store_rig *rig)
 {
 	struct rig_redis *r = rig->self;
@@ -38,12 +54,8 @@ static void begin(struct store_rig *rig)
 	snprintf(r->prefix, sizeof(r->prefix), "conf[%d]*%u:", (int)getpid(), ++r->tests);
 	r->options.prefix = str_from_c(r->prefix);
 	for (unsigned i = 0; i < 2; i++) {
-		struct rc rc;
-
 		rig->inbox[i] = inbox_new();
-		rc = redis_store_new(&r->options, &conformance_worker, rig->inbox[i], &rig->port[i],
-		                     &r->stores[i]);
-		assert_true(rc_ok(rc));
+		open_port(rig, i);
 	}
 }
 
@@ -128,9 +140,13 @@ static struct str look(struct store_rig *rig, struct str key, struct str name, s
 int main(int argc, char **argv)
 {
 	struct rig_redis r = { .tests = 0 };
-	struct store_rig rig = {
-		.self = &r, .begin = begin, .end = end, .pass = pass, .passes = 20000, .look = look
-	};
+	struct store_rig rig = { .self = &r,
+		                 .begin = begin,
+		                 .end = end,
+		                 .restart = restart,
+		                 .pass = pass,
+		                 .passes = 20000,
+		                 .look = look };
 	int failed;
 
 	redis_options_default(&r.options);

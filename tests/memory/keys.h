@@ -28,6 +28,7 @@ struct stored {
 	bool fell;              /* META: an owner died, with R as it was then: */
 	int fell_state;
 	int64_t fell_cursor;
+	uint64_t crashed[8]; /* META: the hashes of the claimers that `tries` counts */
 };
 
 struct keys_undo;

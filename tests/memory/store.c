@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "common/base/array.h"
+#include "common/base/hash.h"
 #include "common/base/memory.h"
 #include "common/base/must.h"
 
@@ -122,6 +124,29 @@ static bool fell_here(const struct stored *s)
 	       (state != META_WHOLE || s->fell_cursor == s->meta.input_cursor);
 }
 
+static void withdraw_crash(struct stored *s, const char *id)
+{
+	FOR_EACH_N (uint64_t, hash, s->crashed, ARRAY_LENGTH(s->crashed))
+		if (*hash == hash64(str_from_c(id))) {
+			*hash = 0;
+			s->meta.tries--;
+			return;
+		}
+}
+
+static void count_crash(struct stored *s, bool again)
+{
+	if (!again)
+		memset(s->crashed, 0, sizeof(s->crashed));
+	s->meta.tries = again ? s->meta.tries + 1 : 1;
+	s->meta.tried = s->meta.trying;
+	FOR_EACH_N (uint64_t, hash, s->crashed, ARRAY_LENGTH(s->crashed))
+		if (!*hash) {
+			*hash = hash64(str_from_c(s->meta.claimer));
+			return;
+		}
+}
+
 /* What the claimer before was trying, if it died, is charged with its death, once. */
 static bool execute_claim(struct store_call *c)
 {
@@ -133,10 +158,10 @@ static bool execute_claim(struct store_call *c)
 
 	bool tried = died && m->trying.until;
 
-	if (tried) {
-		m->tries = again ? m->tries + 1 : 1;
-		m->tried = m->trying;
-	}
+	withdraw_crash(s, c->claim.id);
+	withdraw_crash(s, c->claim.before);
+	if (tried)
+		count_crash(s, again);
 	m->trying = (struct offsets){ 0 };
 	c->happening->meta = meta_copy(s);
 	c->happening->meta.died = died && (tried || fell_here(s));
@@ -171,6 +196,7 @@ static bool execute_try(struct store_call *c)
 {
 	struct stored *s = memory_keys_meta(&c->port->store->keys, meta_key(c));
 
+	withdraw_crash(s, c->claim.id);
 	if (is_claimed(c, &s->meta))
 		s->meta.trying = c->offsets;
 	c->happening->meta = meta_copy(s);

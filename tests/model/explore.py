@@ -16,7 +16,8 @@ the version stands beside the output number in K's metadata and beside R in Redi
 Some records kill whoever folds them (poison). After a death the next owner goes in small steps: it
 writes which offsets it tries, folds them, takes that back, commits, then tries the next; a death
 in between narrows the range down, and at three deaths of one offset alone its record is skipped,
-which K's metadata remembers.
+which K's metadata remembers. An expelled process and its successor can take a shard from each other
+in turns, so a death is withdrawn when the process that it was counted for calls Redis again.
 
 Sums go out later than the batches they come from: a window gathers them, and now and then a batch
 carries all of it. K's metadata says how far sums were told, and Redis is never flushed beyond, so a
@@ -70,6 +71,7 @@ MUTANTS = {
     'no-idle-check': 'nobody looks whether R is where it was left',
     'offsets-outside': 'K moves when the offsets are sent, not at the commit',
     'no-turns': 'the shards of a process try at the same time, so one is charged with the other',
+    'no-withdrawal': 'a death stays counted although its process is alive',
     'skipped-forgotten': 'what is skipped as poison is not in K\'s metadata',
     'told-forgotten': 'a replay takes all sums below K for told',
     'told-again': 'a replay gathers the sums of all it folds',
@@ -78,12 +80,13 @@ MUTANTS = {
 }
 
 # Seeds that showed a mutant; after a change of the model `--mutants` finds new ones. Of the last
-# three it is one in many thousands: `--mutants --runs 50000 NAME`.
+# four it is one in many thousands: `--mutants --runs 50000 NAME`.
 CAUGHT_BY = {
     'load-without-compare': 515, 'keep-after-refusal': 267, 'no-own-wait': 1321,
     'rebuild-under-new-logic': 121, 'no-generation': 519, 'no-epochs': 102,
     'unknown-is-committed': 74, 'no-idle-check': 171,
     'epochs-before-metadata': 5343, 'no-turns': 11907, 'absent-is-empty': 3360,
+    'no-withdrawal': 708080578550,
 }
 
 
@@ -139,7 +142,7 @@ class World:
         self.input = [make_log(rng) for _ in range(SHARDS)]
         self.killer = [rng.choice((None, None, rng.randrange(EVENTS))) for _ in range(SHARDS)]
         # Redis, a shard: R, entities, output number and logic version, who claimed it; offsets
-        # being tried, those of the last death that counted, how often
+        # being tried, those of the last death that counted, the producers that died there
         self.redis = [NOTHING] * SHARDS
         self.history = [list(self.redis)]
         # K; at K: number and version, what is skipped, how far sums are told
@@ -187,24 +190,32 @@ class World:
     def keep(self, shard, *kept):
         self.put(shard, (*self.redis[shard][:3], *kept))
 
+    def withdraw(self, dead, process):
+        if 'no-withdrawal' in self.mutants:
+            return dead
+        return tuple(producer for producer in dead if producer not in process.producers)
+
     def claim(self, shard, process):
         """Who was there, and whether it died as one before it: with R where it still is."""
-        claimer, trying, tried, tries, fell = self.redis[shard][3:]
+        claimer, trying, tried, dead, fell = self.redis[shard][3:]
+        dead = self.withdraw(dead, process)
         died = claimer not in (None, *process.producers)
         found = self.redis[shard][0]
         again = died and (trying or fell == found)
         if died and trying:
-            tries = tries + 1 if tried == trying else 1
+            dead = (*dead, claimer) if tried == trying else (claimer,)
             tried = trying
-        self.keep(shard, process.producer, None, tried, tries, found if died else fell)
+        self.keep(shard, process.producer, None, tried, dead, found if died else fell)
         return claimer, again
 
     def try_range(self, shard, process, trying):
         """None: no more. False: the shard is another's."""
-        claimer, _, tried, tries, fell = self.redis[shard][3:]
+        claimer, other, tried, dead, fell = self.redis[shard][3:]
         if claimer not in process.producers:
+            if (remaining := self.withdraw(dead, process)) != dead:
+                self.keep(shard, claimer, other, tried, remaining, fell)
             return False
-        self.keep(shard, claimer, trying, tried, tries, fell)
+        self.keep(shard, claimer, trying, tried, dead, fell)
         return True
 
     # ---- Kafka: transactions
@@ -277,7 +288,7 @@ class World:
             self.hand_out()
 
 
-NOTHING = (ABSENT, ((0, 0),) * ENTITIES, FIRST, None, None, None, 0, None)
+NOTHING = (ABSENT, ((0, 0),) * ENTITIES, FIRST, None, None, None, (), None)
 
 
 class Batch:
@@ -296,12 +307,12 @@ class Shard:
         self.index, self.epoch, self.state, self.call = index, 0, 'wait', None
         self.danger = None  # offsets to be tried step by step
 
-    def set_danger(self, tried, tries):
+    def set_danger(self, tried, dead):
         if tried and tried[1] > self.K:
             self.danger = (max(tried[0], self.K), tried[1])
         elif self.died:
             self.danger = (self.K, min(EVENTS, self.K + DANGER))
-        if (tried and tries >= DEATHS and tried[1] == tried[0] + 1 and tried[0] >= self.K
+        if (tried and len(dead) >= DEATHS and tried[1] == tried[0] + 1 and tried[0] >= self.K
                 and tried[0] not in self.skipped):
             self.skipped += (tried[0],)
 

@@ -68,6 +68,9 @@ const struct redis_field redis_meta_fields[] = {
 	NUMBER("tries", tries, "crashes",
 	       "The number of consecutive crashes at these offsets. A single record is skipped "
 	       "after three."),
+	OTHER("crashed", "text",
+	      "The owners that `tries` counts, one per line. An owner that proves to be alive is "
+	      "removed."),
 	OTHER("strays", "integer",
 	      "In a cluster, the number of the slot's keys that were on other masters at the last "
 	      "rebuild."),

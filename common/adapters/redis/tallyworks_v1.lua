@@ -8,8 +8,8 @@
 -- KEYS[1] is always a shard's meta hash: cursor (R, or one of the words torn and
 -- empty), logic, pin, watermark, broker_time, partitions, rebuilding, claimer (a
 -- transactional.id), claim (which of its claims), released, trying and tried
--- (offsets "from-until"), tries. No cursor matches none: it may be lost while the
--- shard's keys are not. Numbers stay text: a Lua number is a double and exact to 2^53
+-- (offsets "from-until"), tries, crashed. No cursor matches none: it may be lost while
+-- the shard's keys are not. Numbers stay text: a Lua number is a double and exact to 2^53
 -- only.
 
 local MOST = 1000 -- values of one unpack()
@@ -18,6 +18,17 @@ local MOST = 1000 -- values of one unpack()
 local function is_claimed(meta, claimer, claim)
 	local found = redis.call('HMGET', meta, 'claimer', 'claim')
 	return found[1] == claimer and found[2] == claim
+end
+
+-- A process that calls has not crashed, even if another one has taken the shard from it. `crashed`
+-- has the transactional IDs that `tries` counts, each between two newlines.
+local function withdraw_crash(meta, claimer)
+	local crashed = redis.call('HGET', meta, 'crashed') or ''
+	local from, to = string.find(crashed, '\n' .. claimer .. '\n', 1, true)
+	if from then
+		redis.call('HSET', meta, 'crashed', string.sub(crashed, 1, from) .. string.sub(crashed, to + 1))
+		redis.call('HINCRBY', meta, 'tries', -1)
+	end
 end
 
 -- ARGV: our transactional.id, the one that this process left here before ('' for none),
@@ -35,14 +46,18 @@ local function claim(keys, args)
 		end
 		redis.call('HSET', meta, 'log', log)
 	end
-	local found = redis.call('HMGET', meta, 'claimer', 'released', 'trying', 'tried', 'cursor', 'fell')
+	withdraw_crash(meta, args[1])
+	withdraw_crash(meta, args[2])
+	local found = redis.call('HMGET', meta, 'claimer', 'released', 'trying', 'tried', 'cursor', 'fell',
+		'crashed')
 	local claimer, released, trying, tried = found[1] or '', found[2], found[3], found[4]
 	local died = claimer ~= '' and not released and claimer ~= args[1] and claimer ~= args[2]
 	local r = found[5] or ''
 	if died and trying and trying == tried then
 		redis.call('HINCRBY', meta, 'tries', 1)
+		redis.call('HSET', meta, 'crashed', (found[7] or '\n') .. claimer .. '\n')
 	elseif died and trying then
-		redis.call('HSET', meta, 'tried', trying, 'tries', 1)
+		redis.call('HSET', meta, 'tried', trying, 'tries', 1, 'crashed', '\n' .. claimer .. '\n')
 	end
 	redis.call('HDEL', meta, 'trying')
 	local before = redis.call('HGETALL', meta)
@@ -99,6 +114,7 @@ end
 -- Returns the meta as it stands then.
 local function try(keys, args)
 	local meta = keys[1]
+	withdraw_crash(meta, args[1])
 	if is_claimed(meta, args[1], args[2]) then
 		if args[3] == '' then
 			redis.call('HDEL', meta, 'trying')
