@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tallyworks. `make help` is the front door; the presets are in CMakePresets.json.
 cmake_minimum_required(VERSION 4.4)
-project(tallyworks VERSION 0.9.0 LANGUAGES C)
+project(tallyworks VERSION 0.10.0 LANGUAGES C)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/cmake")
 include(Flags)

@@ -4,7 +4,7 @@
 asyncapi: 3.0.0
 info:
   title: Tallyworks
-  version: 0.9.0
+  version: 0.10.0
   description: >-
     Tallyworks reads sales events and publishes commissions, statements and alerts. Messages are
     CloudEvents 1.0 in JSON, in structured mode (shown here) or binary mode. Topic names can have a

@@ -7,7 +7,7 @@
 #define TALLY_HOST_VERSION_H
 
 #ifndef TALLY_VERSION
-#define TALLY_VERSION "0.9.0"
+#define TALLY_VERSION "0.10.0"
 #endif
 
 #endif
