@@ -45,7 +45,7 @@ SEEN_BYTES = 16          # an order, by which a shard's table of those seen grow
 MB = 1 << 20
 SETTLE_S = 120.0
 DAY = re.compile(rb'"time":"2026-[0-9]{2}-[0-9]{2}T')
-KEY = re.compile(r"^### `([^`]+)`", re.M)
+KEY = re.compile(r"^(?:###|-) `([^`]+)`$", re.M)
 
 Samples = dict[str, list[tuple[float, float, float]]]  # process -> (s, MB resident, MB in use)
 

@@ -320,12 +320,39 @@ static bool is_bookkeeping(const struct record_type *type)
 		&cost_type,
 		&campaign_type,
 		&customer_type,
+		&ignored_fields_type,
 	};
 
 	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
 		if (types[i] == type)
 			return true;
 	return false;
+}
+
+/* These documents have dozens of nested fields, which the page leaves to their schemas. */
+static bool is_outlined(const struct record_type *type)
+{
+	return type == &order_type || type == &prospect_type;
+}
+
+/* Checks a key's description for the statement that other programs cannot rely on the key. */
+static bool is_internal(const char *description)
+{
+	return strstr(description, "for internal use") ||
+	       strstr(description, "members are internal");
+}
+
+static bool is_internal_entity(const struct entity *entity)
+{
+	const struct record_words *words = words_of(entity->type);
+
+	return words && is_internal(words->words);
+}
+
+static bool is_internal_key(const struct redis_key *key)
+{
+	/* The orders.left_ lists only record removals from internal lists. */
+	return is_internal(key->words) || str_starts(str_from_c(key->pattern), STR("orders.left_"));
 }
 
 /* Returns the earlier record that shares the most fields with a type, or NULL if too few match. */
@@ -377,13 +404,14 @@ static void put_fields(struct described *described, const struct entity *entity,
 		const struct field *field = &type->fields[i];
 		const char *dot = *path ? "." : "";
 		const struct description *earlier = NULL;
+		const bool has_members = field->type && !is_outlined(type);
 		char below[200];
 
 		if (!is_public(type, i) || (similar && is_shared(type, i, similar->type)))
 			continue;
 		snprintf(below, sizeof(below), "%s%s%.*s%s", path, dot, STR_ARG(field->name),
 		         field->kind == FIELD_LIST ? "[]" : "");
-		if (field->type)
+		if (has_members)
 			earlier = find_or_add(described, field->type, entity, below);
 		buf_printf(out, "| `%s%s%.*s` | %s | ", path, dot, STR_ARG(field->name),
 		           type_of(field));
@@ -393,7 +421,7 @@ static void put_fields(struct described *described, const struct entity *entity,
 			put_place(earlier, entity, out);
 		}
 		buf_put_lit(out, " |\n");
-		if (field->type && !earlier)
+		if (has_members && !earlier)
 			put_fields(described, entity, field->type, below, out);
 	}
 }
@@ -416,10 +444,43 @@ static void print_entity(struct described *described, const struct entity *entit
 		           words->words, entity->type->name);
 		return;
 	}
-	buf_printf(out, "%s The value is %s.\n\n", words ? words->words : "",
+	buf_printf(out, "%s The value is %s.", words ? words->words : "",
 	           entity->form == ENTITY_DOCUMENT ? "a JSON string" : "a hash of integers");
-	buf_put_lit(out, "| field | type | meaning |\n|---|---|---|\n");
+	if (is_outlined(entity->type))
+		buf_printf(out,
+		           " Its [schema](../../schemas/state/%s.schema.json) describes the fields "
+		           "of the nested objects.",
+		           entity->type->name);
+	buf_put_lit(out, "\n\n| field | type | meaning |\n|---|---|---|\n");
 	put_fields(described, entity, entity->type, "", out);
+}
+
+static void print_worker_keys(struct described *described, const struct worker *worker,
+                              struct buf *out)
+{
+	buf_printf(out, "\n## Keys of `tally-%s`\n", worker->name);
+	for (const struct entity *const *entity = worker->entities; *entity; entity++)
+		if (!is_internal_entity(*entity))
+			print_entity(described, *entity, out);
+	for (const struct redis_key *key = worker->keys; key->pattern; key++)
+		if (!is_internal_key(key))
+			buf_printf(out, "\n### `%s`\n\nThis %s contains %s.\n", key->pattern,
+			           key->type, key->words);
+}
+
+static void print_internal_keys(struct buf *out)
+{
+	buf_put_lit(out, "\n## Internal keys\n\n"
+	                 "The workers use these keys as indexes and to detect duplicates. Your "
+	                 "programs must not rely on their contents.\n\n");
+	for (unsigned w = 0; workers[w]; w++) {
+		for (const struct entity *const *entity = workers[w]->entities; *entity; entity++)
+			if (is_internal_entity(*entity))
+				buf_printf(out, "- `%s`\n", (*entity)->pattern);
+		for (const struct redis_key *key = workers[w]->keys; key->pattern; key++)
+			if (is_internal_key(key))
+				buf_printf(out, "- `%s`\n", key->pattern);
+	}
 }
 
 static void print_own_keys(struct buf *out)
@@ -437,7 +498,14 @@ static void print_own_keys(struct buf *out)
 		ROW(out, "field", "type", "unit", "meaning");
 		ROW(out, "---", "---", "---", "---");
 		for (const struct redis_field *field = key->fields; field->name.ptr; field++)
-			CODE_ROW(out, field->name.ptr, field->type, field->unit, field->words);
+			if (key->fields != redis_meta_fields ||
+			    str_eq(field->name, STR("partitions")))
+				CODE_ROW(out, field->name.ptr, field->type, field->unit,
+				         field->words);
+		if (key->fields == redis_meta_fields)
+			buf_put_lit(out,
+			            "\n[`redis_keys.c`](../../common/adapters/redis/redis_keys.c) "
+			            "describes the internal fields.\n");
 	}
 }
 
@@ -448,7 +516,7 @@ static void print_overwritten_keys(struct buf *out)
 	                 "keys first:\n\n");
 	for (unsigned w = 0; workers[w]; w++)
 		for (const struct redis_key *key = workers[w]->keys; key->pattern; key++)
-			if (!key->owner)
+			if (!key->owner && !is_internal_key(key))
 				buf_printf(out, "- `%s`\n", key->pattern);
 }
 
@@ -509,21 +577,11 @@ static void print_redis(struct buf *out)
 	            "Workers rebuild an empty Redis automatically. If individual keys were changed "
 	            "or deleted, find them with [verify](../guides/auditing.md#verify), and delete "
 	            "their shard's `meta:` key to rebuild the shard.\n");
-	for (unsigned w = 0; workers[w]; w++) {
-		const struct worker *worker = workers[w];
-
-		buf_printf(out, "\n## Keys of `tally-%s`\n", worker->name);
-		for (const struct entity *const *entity = worker->entities; *entity; entity++)
-			print_entity(&described, *entity, out);
-		for (const struct redis_key *key = worker->keys; key->pattern; key++)
-			buf_printf(out,
-			           "\n"
-			           "### `%s`\n\n"
-			           "This %s contains %s.\n",
-			           key->pattern, key->type, key->words);
-	}
+	for (unsigned w = 0; workers[w]; w++)
+		print_worker_keys(&described, workers[w], out);
 	print_measures(out);
 	print_own_keys(out);
+	print_internal_keys(out);
 	print_overwritten_keys(out);
 }
 
