@@ -71,8 +71,10 @@ LIST_TYPES = {
     r"list of text; (.*) items, each an? (ID|code)$": r"list of \1 \2s",
     r"list of text; (.*) items, each one of": r"list of \1 values from",
 }
-# These objects only explain an amount, so the page links to their schemas.
-CALCULATIONS = {"award", "calculation", "formula", "formulas", "guarantee", "lines[].guarantee"}
+# These objects only explain an amount or an operation, so the page links to their schemas.
+EXPLANATIONS = {"advances", "award", "calculation", "changes", "entries[].advances",
+                "entries[].payments", "entry.advances", "entry.payments", "formula", "formulas",
+                "guarantee", "lines[].guarantee"}
 # Fewer fields than this are printed as a list, without a table's heading.
 TABLE_ROWS_MIN = 3
 # A field is repeated in place unless at least this many events share it.
@@ -122,12 +124,12 @@ def fields_of(model: Any, path: str) -> list[Field]:
             kind = re.sub(pattern, short, kind)
         name = f"**{name}**" if required == "yes" else name
         rows.append(Field(markdown(name), markdown(kind), markdown(description)))
-    return without_internal_fields(with_linked_calculations(rows, model, path))
+    return without_internal_fields(with_linked_explanations(rows, model, path))
 
 
-def with_linked_calculations(fields: list[Field], model: Any, path: str) -> list[Field]:
-    """Replaces the members of each calculation with a link to the schema that describes them."""
-    for field in [field for field in fields if field.path() in CALCULATIONS]:
+def with_linked_explanations(fields: list[Field], model: Any, path: str) -> list[Field]:
+    """Replaces the members of each explanation with a link to the schema that describes them."""
+    for field in [field for field in fields if field.path() in EXPLANATIONS]:
         link = f" See its [schema](../../schemas/{schema_file_of(model, path, field)})."
         fields = without_members(fields, field, link)
     return fields
