@@ -373,7 +373,8 @@ const struct command commands[] = {
 		.group = COMMANDS_PAYROLL,
 		.arguments = "",
 		.words = "show whether payouts need approval",
-		.description = "Also shows the proposal that awaits approval, if there is one.",
+		.description = "Shows whether payouts need approval, and any proposal that awaits "
+			       "it.",
 		.example = "tallyctl approval",
 		.flags = no_flags,
 		.run = command_approval,
