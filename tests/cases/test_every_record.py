@@ -17,7 +17,7 @@ from story_runner import EVENT_TOPICS, Step, play, publish
 SEED = int(os.environ.get("TALLY_SEED") or randrange(10**9))
 QUARTERS = int(os.environ.get("TALLY_STORIES") or 60)
 # These steps are history: an earlier version can have reached them.
-HISTORY = ("leads_qualified", "leads_contacted", "leads_visited")
+HISTORY = ("leads_qualified", "leads_contacted")
 EVENT_NUMBERS = count()
 ACTIONS = {topic: action for action, topic in EVENT_TOPICS.items()}
 

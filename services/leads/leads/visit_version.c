@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/leads/leads/visit_version.h"
 
+#include "common/base/limits.h"
 #include "common/domain/payee.h"
 #include "services/leads/core/aggregates.h"
 #include "services/leads/core/customer_item.h"
+#include "services/leads/leads/funnel.h"
 #include "services/leads/leads/lead.h"
 #include "services/leads/leads/visit.h"
 #include "services/leads/leads/visit_count.h"
@@ -199,6 +201,21 @@ static void update_valid(const struct customer_context *ctx, struct prospect_vis
 	visit_reserve_day(ctx, visit);
 }
 
+/* A customer with a full list can have further visits outside the document, so the step stays. */
+static void withdraw_from_lead(const struct customer_context *ctx, struct str lead_id)
+{
+	struct prospect_lead *lead = customer_item_locate(ctx, ITEM_LEAD, lead_id);
+
+	if (!lead || ctx->prospect->visits.count >= LIMIT_CUSTOMER_THINGS)
+		return;
+	lead->has_visited_ms = false;
+	lead->visited_ms = 0;
+	FOR_EACH (const struct prospect_visit, other, ctx->prospect->visits)
+		if (other->has_validated_ms && str_eq(other->lead_id, lead_id))
+			time_first(&lead->has_visited_ms, &lead->visited_ms, visit_time_ms(other));
+	funnel_update(ctx, lead);
+}
+
 static void update_lead(const struct customer_context *ctx, const struct prospect_visit *visit,
                         const struct prospect_visit *before)
 {
@@ -210,6 +227,8 @@ static void update_lead(const struct customer_context *ctx, const struct prospec
 		visit_check_claims(ctx, visit);
 	if (lead && has_come(visit->state) && !has_come(before->state))
 		lead_restart_follow_up(ctx, lead);
+	if (before->has_validated_ms && (is_new_lead || !visit->has_validated_ms))
+		withdraw_from_lead(ctx, before->lead_id);
 	if (visit->has_validated_ms && (is_new_lead || !before->has_validated_ms))
 		visit_advance_lead(ctx, visit);
 }
