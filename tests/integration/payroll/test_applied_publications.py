@@ -153,12 +153,22 @@ def check_new_installation(stage):
 
 # contract: publication.upgrade
 def check_upgrade(stage):
-    """The earlier release did not apply a backdated rate to Ann, or an undated promotion to Bob."""
+    """The earlier release did not apply a backdated rate to Ann, or an undated promotion to Bob.
+    Dan's stored terms are also outdated, but no plan pays for his activity."""
+    calls = {"kind": "plan", "plan_id": "calls", "version": 1,
+             "rows": [{"level": 5, "rate_ppm": 0}],
+             "components": [{"component_id": "calls", "on": "activity", "activity": "call",
+                             "rows": [{"amount": 10_00}]}]}
+    referral = {"specversion": "1.0", "id": "r", "source": "/crm", "type": "activity.recorded",
+                "time": f"{ctl.DAY}T09:00:00Z",
+                "data": {"payee_id": "dan", "activity": "referral", "activity_id": "r"}}
     place, fleet = install(stage, [*company(), person("ann", 1), person("bob", 2),
+                                   person("dan", 1), calls,
                                    plan("flat", 1, 50_000), plan("junior", 2, 50_000),
                                    plan("senior", 3, 80_000)])
     with fleet:
         ctl.send(place, [*sale("a", "ann", 100_000_00), *sale("b", "bob", 100_000_00)])
+        tallyctl(place, "send", "--wait", str(ctl.write(stage, "referral.json", [referral])))
         publish_unapplied(stage, place, rate(2, 30_000), person("bob", 3))
         replay_as_older(fleet, "orders", "orders", ctl.LOGIC - 1)
         tallyctl(place, "upgrade", "--yes")

@@ -2,6 +2,7 @@
 #include "services/office/corrections/recalculate/activities.h"
 
 #include "common/reference/pay_rules.h"
+#include "common/reference/placement.h"
 #include "services/commissions/paying.h"
 #include "services/leads/core/customer_item.h"
 #include "services/leads/customers/prospect.h"
@@ -144,17 +145,29 @@ bool activity_passes(const struct stored_activity *stored, const struct order_fi
 	       (!filter->plan_id.ptr || str_eq(filter->plan_id, stored->plan_id));
 }
 
-bool activity_is_outdated(const struct stored_activity *stored, const struct reference *ref,
-                          bool units)
+static bool has_moved(const struct stored_activity *stored, const struct reference *ref)
 {
 	struct pay_terms now;
 	enum reason reason = reference_terms(ref, stored->name.payee_id, stored->time_ms, &now);
 
-	if (units && reason != REASON_PAYEE_UNKNOWN &&
-	    (!str_eq(now.units.team_id, stored->units.team_id) ||
-	     !str_eq(now.units.city_id, stored->units.city_id) ||
-	     !str_eq(now.units.region_id, stored->units.region_id)))
+	return reason != REASON_PAYEE_UNKNOWN && !units_equal(now.units, stored->units);
+}
+
+bool activity_terms_affect_pay(const struct stored_activity *stored, const struct reference *ref)
+{
+	return stored->name.customer_key.ptr ||
+	       reference_plans_use(ref, USE_ACTIVITY, stored->name.activity) ||
+	       has_moved(stored, ref);
+}
+
+bool activity_is_outdated(const struct stored_activity *stored, const struct reference *ref,
+                          bool units)
+{
+	struct pay_terms now;
+
+	if (units && has_moved(stored, ref))
 		return true;
+	(void)reference_terms(ref, stored->name.payee_id, stored->time_ms, &now);
 	if (!now.plan)
 		return stored->plan_id.ptr != NULL;
 	return !str_eq(now.plan->plan_id, stored->plan_id) ||

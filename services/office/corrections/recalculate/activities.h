@@ -49,6 +49,8 @@ struct rc activities_each_changed(struct preview *, const struct reference *,
                                   void *self);
 bool activity_passes(const struct stored_activity *, const struct order_filter *);
 bool activity_is_outdated(const struct stored_activity *, const struct reference *, bool units);
+/* An activity for which no plan pays can affect only the contests of its units. */
+bool activity_terms_affect_pay(const struct stored_activity *, const struct reference *);
 struct activity_control activity_control_of(const struct activity_name *, int64_t pin, bool units);
 
 #endif

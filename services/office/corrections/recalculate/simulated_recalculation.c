@@ -282,7 +282,8 @@ static void select_activity(void *self, const struct stored_activity *stored)
 	changed->name = (struct activity_name){ names[0], names[1], names[2],
 		                                names[3].len ? names[3] : str_of(NULL, 0) };
 	r->order_ms = stored->time_ms;
-	add_outdated(r, name->payee_id);
+	if (activity_terms_affect_pay(stored, &r->reference))
+		add_outdated(r, name->payee_id);
 }
 
 static struct rc simulate_activities(struct simulated_recalculation *r)
