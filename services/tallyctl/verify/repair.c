@@ -31,7 +31,7 @@ struct repair {
 	unsigned plan_count;
 	unsigned set, refused;
 	char cluster_id[KAFKA_CLUSTER_ID_BYTES];
-	struct buf running; /* names of the workers that are left alone */
+	struct buf running; /* names of the workers that must be stopped */
 };
 
 /* ---- looking ----------------------------------------------------------- */
@@ -114,6 +114,29 @@ static bool is_compacted(struct session *session, const char *topic)
 	       kafka_policy_compacts(policy.ptr);
 }
 
+static struct str halt_reason_at(const struct worker_plan *plan, const struct shard_plan *s,
+                                 int64_t offset, struct str metadata, struct arena *arena)
+{
+	struct progress_row row = { .fleet = plan->fleet,
+		                    .partition = s->partition,
+		                    .log_start = s->log.start,
+		                    .log_end = s->log.end,
+		                    .output_cursor = offset,
+		                    .metadata = metadata,
+		                    .meta = s->redis };
+
+	return halt_reason(&row, arena);
+}
+
+static bool has_halted_shard(const struct worker_plan *plan, struct arena *arena)
+{
+	FOR_EACH_N (const struct shard_plan, s, plan->shards, plan->fleet->partitions)
+		if (!s->before.exists ||
+		    halt_reason_at(plan, s, s->before.offset, s->before.metadata, arena).len)
+			return true;
+	return false;
+}
+
 /* Refuses the shards that would stay halted with their planned offsets. */
 static void check_resumption(struct repair *r, struct worker_plan *plan)
 {
@@ -122,14 +145,8 @@ static void check_resumption(struct repair *r, struct worker_plan *plan)
 	bool compacted = is_compacted(session, plan->fleet->topic);
 
 	FOR_EACH_N (struct shard_plan, s, plan->shards, plan->fleet->partitions) {
-		struct progress_row row = { .fleet = plan->fleet,
-			                    .partition = s->partition,
-			                    .log_start = s->log.start,
-			                    .log_end = s->log.end,
-			                    .output_cursor = s->cursor,
-			                    .metadata = offsets[s->partition].metadata,
-			                    .meta = s->redis };
-		struct str reason = halt_reason(&row, session->memory);
+		struct str reason = halt_reason_at(plan, s, s->cursor,
+		                                   offsets[s->partition].metadata, session->memory);
 
 		if (!reason.len && compacted)
 			reason = STR(
@@ -250,10 +267,15 @@ static struct rc apply(struct repair *r, const struct worker_plan *plan)
 	                            fleet->partitions, cursors);
 }
 
-/* Processes at work would go on from where they are; so their worker is left alone. */
-static void leave_alone(struct repair *r, const struct fleet *fleet, unsigned members)
+/* Processes at work would go on from where they are; so their worker is left alone. That is a
+ * failure only if the worker was named or needs a repair. */
+static void leave_alone(struct repair *r, const struct worker_plan *plan)
 {
-	buf_printf(&r->running, "%s%s", r->running.len ? ", " : "", fleet->worker->name);
+	const struct fleet *fleet = plan->fleet;
+	unsigned members = plan->members;
+
+	if (r->worker || has_halted_shard(plan, r->invocation->memory))
+		buf_printf(&r->running, "%s%s", r->running.len ? ", " : "", fleet->worker->name);
 	if (r->invocation->json) {
 		json_open(&r->j, '{');
 		json_put_text(&r->j, "worker", fleet->worker->name);
@@ -272,7 +294,7 @@ static void report(struct repair *r, const struct worker_plan *plan)
 	bool selected = is_selected(r, plan);
 
 	if (selected && plan->members)
-		leave_alone(r, plan->fleet, plan->members);
+		leave_alone(r, plan);
 	for (int32_t p = 0; p < plan->fleet->partitions; p++) {
 		const struct shard_plan *s = &plan->shards[p];
 

@@ -119,7 +119,7 @@ def repair(run: Run, wanted: int) -> None:
     done = tallyctl(run.place, "repair", "--yes", "--json", check=False)
     beside.drain()
     answer = json.loads(done.stdout)
-    must(done.returncode == REFUSED and "members: scoreboard;" in done.stderr, f"{done}")
+    must(done.returncode == 0, f"a healthy worker has failed the repair: {done}")
     must(answer["to_set"] == wanted and answer["done"] and not answer["refused"], f"{answer}")
     again = tallyctl(run.place, "repair").stdout
     must("nothing to repair" in again, f"not idempotent:\n{again}")
