@@ -21,7 +21,8 @@ wait_for_dashboard() {
 }
 
 main() {
-	local folder=${DEMO_DIR#"$PWD"/}
+	local folder=${DEMO_DIR#"$PWD"/} was_open=no
+	if [ -d "$DEMO_DIR/broker" ] && [ ! -s "$DEMO_DIR/broker.password" ]; then was_open=yes; fi
 	build_programs true
 	echo "Starting Kafka, Redis, the workers and the dashboard ..."
 	"$HERE/up.sh" --empty >"$DEMO_DIR/start.log"
@@ -33,6 +34,11 @@ main() {
 		Shell        source $(printf %q "$folder/env")
 		Data         $folder/
 		To stop the servers, run make down${START_DIR:+ START_DIR=$START_DIR}.
+	EOF
+	[ $was_open = no ] || cat <<-EOF
+
+		Kafka and Redis now require passwords. Your producers and readers cannot connect until
+		you give them the credentials in $folder/env.
 	EOF
 }
 
