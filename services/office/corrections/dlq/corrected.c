@@ -8,6 +8,7 @@
 #include "services/lib/stored_orders/order_reader.h"
 #include "services/lib/text/json_text.h"
 #include "services/office/corrections/dlq/stored_versions.h"
+#include "services/office/corrections/dlq/tied_versions.h"
 #include "services/orders/cash/transfer.h"
 #include "services/orders/events/milestone_version.h"
 #include "services/shared/record_version.h"
@@ -49,14 +50,22 @@ static bool is_superseded(const struct record_version *latest, const struct orde
 	return record_version_check(latest, stamp).kind == VERDICT_SKIP;
 }
 
+/* Returns the latest version of the event's record, or NULL if it has none or is not named. */
+static const struct record_version *latest_in_order(const struct order *order,
+                                                    const struct order_fact *fact)
+{
+	if (type_is_milestone(fact->type))
+		return milestone_latest_version(order, fact->type, fact->milestone_id);
+	if ((str_starts(fact->type, STR("payment.")) && !fact->payment_id.len) ||
+	    (str_eq_c(fact->type, payment_refunded_type.name) && !fact->refund_id.len))
+		return NULL;
+	return order_latest_version(order, fact->payment_id, fact->refund_id);
+}
+
 bool order_has(const struct order *order, const struct order_fact *fact)
 {
 	if (fact->as_of_ms)
-		return is_superseded(
-			type_is_milestone(fact->type)
-				? milestone_latest_version(order, fact->type, fact->milestone_id)
-				: order_latest_version(order, fact->payment_id, fact->refund_id),
-			fact);
+		return is_superseded(latest_in_order(order, fact), fact);
 	if (has_identity(order, fact->identity))
 		return true;
 	if (str_eq(fact->type, STR("order.created")))
@@ -82,12 +91,14 @@ struct marking {
 	struct dlq *dlq;
 	struct arena block; /* This is cleared after each batch. */
 	struct order_fact facts[BLOCK_DEAD_LETTERS];
-	struct dlq_entry *entries[BLOCK_DEAD_LETTERS];
+	struct tied_version rejections[BLOCK_DEAD_LETTERS];
 	struct str order_ids[BLOCK_DEAD_LETTERS], orders[BLOCK_DEAD_LETTERS];
 	struct version_lookup versions[BLOCK_DEAD_LETTERS]; /* These serve the other topics. */
 	unsigned count;
+	struct tied_versions ties;
+	struct arena *tie_memory;
 	bool has_orders;
-	bool lookup_failed; /* Redis or the archive could not be read. */
+	bool lookup_failed; /* Redis, the archive or the input topic could not be read. */
 };
 
 static bool can_be_corrected(const struct dlq_entry *entry)
@@ -96,17 +107,47 @@ static bool can_be_corrected(const struct dlq_entry *entry)
 	       entry->reason != REASON_ORDER_EXISTS && entry->reason != REASON_PAYMENT_CONFLICT;
 }
 
+/* Returns false if `as_of` differs, or if the stored version's content is not known. */
+static bool is_tied(const struct record_version *latest, const struct order_fact *fact)
+{
+	return latest && latest->contents.count && latest->as_of_ms == fact->as_of_ms &&
+	       latest->as_of_us == fact->as_of_us;
+}
+
+/* Leaves the decision to the input topic if only the order of arrival can show a correction. */
+static void note_tie(struct marking *m, unsigned index, const struct record_version *latest)
+{
+	const struct order_fact *fact = &m->facts[index];
+	struct tied_version tie = m->rejections[index];
+	const struct input *input = input_find(m->dlq->fleet->worker->inputs, fact->type);
+
+	if (!is_tied(latest, fact) || !input || !record_field(input->data, STR("as_of")))
+		return;
+	tie.accepted_digest = latest->contents.items[latest->contents.count - 1];
+	if (fact->content && (tie.entry->corrected ||
+	                      version_content_digest(fact->content) == tie.accepted_digest)) {
+		tie.entry->corrected = true;
+		return;
+	}
+	tie.entity_id = arena_str(m->tie_memory, m->order_ids[index]);
+	tie.as_of_ms = fact->as_of_ms;
+	tie.as_of_us = fact->as_of_us;
+	ARENA_APPEND(m->tie_memory, m->ties, tie);
+}
+
 static struct rc look_up_orders(struct marking *m)
 {
 	struct order order;
 
 	TRY(orders_read(m->dlq->session, m->dlq->fleet, m->order_ids, m->count, NULL, &m->block,
 	                m->orders));
-	for (unsigned i = 0; i < m->count; i++)
-		m->entries[i]->corrected =
-			m->orders[i].ptr &&
-			data_decode(&order_type, m->orders[i], &order, &m->block) &&
-			order_has(&order, &m->facts[i]);
+	for (unsigned i = 0; i < m->count; i++) {
+		if (!m->orders[i].ptr || !data_decode(&order_type, m->orders[i], &order, &m->block))
+			continue;
+		m->rejections[i].entry->corrected = order_has(&order, &m->facts[i]);
+		if (m->facts[i].as_of_ms)
+			note_tie(m, i, latest_in_order(&order, &m->facts[i]));
+	}
 	return OK;
 }
 
@@ -117,9 +158,17 @@ static struct rc look_up_versions(struct marking *m)
 	for (unsigned i = 0; i < m->count; i++)
 		version_lookup_start(&q, &m->versions[i]);
 	TRY(query_run(&q));
-	for (unsigned i = 0; i < m->count; i++)
-		m->entries[i]->corrected =
-			is_superseded(version_lookup_result(&m->versions[i]), &m->facts[i]);
+	for (unsigned i = 0; i < m->count; i++) {
+		const struct record_version *latest = version_lookup_result(&m->versions[i]);
+		const struct order_fact *fact = &m->facts[i];
+
+		/* An older version still adds to a lead's history, so a redrive must send it. */
+		if (m->versions[i].type == &lead_created_type && fact->content &&
+		    !is_tied(latest, fact))
+			continue;
+		m->rejections[i].entry->corrected = is_superseded(latest, fact);
+		note_tie(m, i, latest);
+	}
 	return OK;
 }
 
@@ -163,25 +212,6 @@ static bool decode_version(const struct marking *m, const struct dlq_record *r,
 	       envelope_data(envelope, input->data, r->scratch, &fault);
 }
 
-/* Returns false unless the event is a version that names its visit or activity. */
-static bool name_version(struct marking *m, const struct envelope *envelope, struct str key,
-                         int64_t sent_ms)
-{
-	bool is_activity = str_eq_c(envelope->event.type, activity_recorded_type.name);
-	struct str id = json_text_at(envelope->data, is_activity ? "activity_id" : "visit_id");
-	struct str name = is_activity ? json_text_at(envelope->data, "activity") : str_of(NULL, 0);
-
-	if (!(is_activity ? name.len
-	                  : str_eq_c(envelope->event.type, visit_registered_type.name)) ||
-	    !id.len || !as_of_ms(envelope, sent_ms))
-		return false;
-	m->versions[m->count] =
-		(struct version_lookup){ .key = arena_str(&m->block, key),
-		                         .name = is_activity ? arena_str(&m->block, name) : name,
-		                         .id = arena_str(&m->block, id) };
-	return true;
-}
-
 static struct rc mark(void *self, const struct dlq_record *r)
 {
 	struct marking *m = self;
@@ -194,11 +224,15 @@ static struct rc mark(void *self, const struct dlq_record *r)
 	if (!key.len || !dead_letter_decode(r->letter, r->scratch, &envelope))
 		return OK;
 	envelope_read_format(&envelope);
-	if (r->entry->reason == REASON_ID_CONFLICT && !decode_version(m, r, &envelope))
+	if (!decode_version(m, r, &envelope) && r->entry->reason == REASON_ID_CONFLICT)
 		return OK;
-	if (!m->has_orders && !name_version(m, &envelope, key, r->letter->time_ms))
+	if (!m->has_orders &&
+	    (!as_of_ms(&envelope, r->letter->time_ms) ||
+	     !version_lookup_init(&m->versions[m->count], &envelope, key, &m->block)))
 		return OK;
-	m->entries[m->count] = r->entry;
+	m->rejections[m->count] = (struct tied_version){ .entry = r->entry,
+		                                         .partition = r->letter->partition,
+		                                         .offset = r->letter->source_offset };
 	m->order_ids[m->count] = arena_str(&m->block, key);
 	m->facts[m->count++] = (struct order_fact){
 		.type = arena_str(&m->block, envelope.event.type),
@@ -219,19 +253,25 @@ struct rc dlq_mark_chosen(struct dlq *dlq, bool must_be_known)
 {
 	const struct worker *worker = dlq->fleet->worker;
 	bool has_orders = strcmp(worker->name, "orders") == 0;
+	SCOPED_ARENA(tie_memory, 65536);
 	struct marking *m;
 	struct rc rc;
 
 	if (!has_orders && strcmp(worker->name, "leads") != 0 &&
-	    strcmp(worker->name, "commissions") != 0)
+	    strcmp(worker->name, "commissions") != 0 && strcmp(worker->name, "campaigns") != 0)
 		return OK;
 	m = arena_zalloc(dlq->session->memory, sizeof(*m));
 	m->dlq = dlq;
 	m->has_orders = has_orders;
+	m->tie_memory = &tie_memory;
 	arena_init(&m->block, 65536);
 	rc = dlq_visit_all(dlq, mark, m);
 	if (rc_ok(rc))
 		rc = look_up(m);
+	if (rc_ok(rc)) {
+		rc = tied_versions_mark(dlq, &m->ties);
+		m->lookup_failed = !rc_ok(rc);
+	}
 	arena_release(&m->block);
 	if (!m->lookup_failed || must_be_known)
 		return rc;

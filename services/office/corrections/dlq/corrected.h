@@ -4,8 +4,8 @@
  *
  * A dead letter is corrected if its order now contains the same event ID, payment_id or
  * refund_id, or if the rejected order or credit note now exists. A rejected credit is corrected
- * by a version of it that is at least as recent. An event with `as_of` is corrected only if it
- * would now be ignored, which also applies to visits and activities. Other conflicts
+ * by a version of it that is at least as recent. An event with `as_of` is corrected by a newer
+ * version of its record, or by an equally new one as tied_versions.h describes. Other conflicts
  * (order_exists, id_conflict and payment_conflict) never count as corrected.
  */
 #ifndef TALLY_CORRECTIONS_CORRECTED_H
@@ -13,7 +13,7 @@
 
 #include "services/office/corrections/dlq/dlq.h"
 
-/* Sets `corrected` on the matching open entries. If Redis is unavailable, this fails
+/* Sets `corrected` on the matching open entries. If Redis or Kafka is unavailable, this fails
  * with `must_be_known` and otherwise warns through session_notify(). */
 struct rc dlq_mark_corrected(struct dlq *, bool must_be_known);
 /* Does the same for the entries that are already chosen, and leaves them chosen. */
@@ -27,7 +27,7 @@ struct order_fact {
 	int64_t time_ms;
 	int64_t as_of_ms; /* This is 0 unless the event is a version. */
 	int64_t as_of_us;
-	uint64_t content; /* This is known only if a version was rejected as id_conflict. */
+	uint64_t content; /* This is known only if the event is a valid version. */
 };
 /* Returns true if the order already contains the event's payment, refund or creation. */
 struct order;
