@@ -172,3 +172,19 @@ void reference_each_pay_rule(const struct reference *ref, int64_t from_ms, int64
 			visit_timeline(ref, all->items[i], from_ms, end_ms, visitor);
 	}
 }
+
+void reference_each_scorecard(const struct reference *ref,
+                              void (*each)(void *self, const struct scorecard_defined *),
+                              void *self)
+{
+	const struct timelines *scorecards = &ref->store->of_kind[KIND_SCORECARD];
+
+	for (unsigned n = 0; n < scorecards->count; n++)
+		for (unsigned i = 0; i < scorecards->items[n]->span_count; i++) {
+			const struct scorecard_defined *scorecard =
+				span_record(ref, scorecards->items[n], i, 0);
+
+			if (scorecard)
+				each(self, scorecard);
+		}
+}

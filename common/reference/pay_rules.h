@@ -51,5 +51,9 @@ struct pay_rule_visitor {
 /* Visits the records that are effective in [from_ms, end_ms), possibly more than once. */
 void reference_each_pay_rule(const struct reference *, int64_t from_ms, int64_t end_ms,
                              const struct pay_rule_visitor *);
+/* Visits the scorecards of all times. */
+void reference_each_scorecard(const struct reference *,
+                              void (*each)(void *self, const struct scorecard_defined *),
+                              void *self);
 
 #endif

@@ -88,6 +88,7 @@ class Payday:
         self.market.settle()
         self.said = tallyctl(self.place, "period", "close", self.month,
                              "--accept", "refused", "--accept", "payment_duplicated",
+                             "--accept", "waiting",
                              "--reason", "The demo sends invalid events on purpose",
                              timeout_s=330).stdout
         order_id, (_, amount) = self.orders[1], SALES[1]

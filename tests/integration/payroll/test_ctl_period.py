@@ -22,7 +22,7 @@ from rig.workers import Fleet, tallyctl
 
 USAGE, DATA, NOT_FOUND, TRY_AGAIN, REFUSED = 64, 65, 66, 75, 77
 FEBRUARY, MARCH, APRIL = "2026-02", "2026-03", "2026-04"
-ACCEPTED = accepting("no_taker", "refused:payee_unknown")
+ACCEPTED = accepting("no_taker", "refused:payee_unknown", "waiting")
 PLAN = {
     "kind": "plan", "plan_id": "steps", "version": 1, "rows": [{"level": 2, "rate_ppm": 0}],
     "components": [{
@@ -78,7 +78,8 @@ def must_know_what_is_missing(place: Place) -> None:
 def must_say_what_is_lacking(place: Place) -> None:
     """Refused, waiting, or without a taker: with its money, and before anything is closed."""
     foreseen = previewed(place, "period", "close", MARCH)
-    must(stopping_causes(foreseen) == ["no_taker", "refused:payee_unknown"], f"{foreseen}")
+    must(stopping_causes(foreseen) == ["no_taker", "refused:payee_unknown", "waiting"],
+         f"{foreseen}")
     must([foreseen[name] for name in ("closed", "statements", "settled")] == [False, 3, 6800],
          f"{foreseen}")
     must([(one["state"], one.get("amount")) for one in foreseen["lacking"]] ==
@@ -89,10 +90,12 @@ def must_say_what_is_lacking(place: Place) -> None:
 
 
 def must_begin_with_what_is_lacking(place: Place) -> None:
+    """The close has accepted the waiting payment, but a waiting cancellation only warns."""
+    ctl.send(place, [ctl.event("order.cancelled", "o-8-cancelled", "o-8", reason="withdrawn")])
     said = tallyctl(place, "period", "close", MARCH).stdout.splitlines()
     must("was closed before" in said[-1] and len(said) == 3, f"{said}")
     must(said[0] == "not in the statements of 2026-03:", f"{said}")
-    must("5.00  payment.collected of o-8 waits for order.created" in said[1], f"{said}")
+    must("order.cancelled of o-8 waits for order.created" in said[1], f"{said}")
     listed = tallyctl(place, "items").stdout
     must("event of \\x1b[2J was refused: " in listed, listed)
 

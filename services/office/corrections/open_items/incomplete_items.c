@@ -4,6 +4,7 @@
 #include "services/lib/query/query.h"
 #include "services/office/corrections/open_items/listed_orders.h"
 #include "services/office/corrections/open_items/open_items.h"
+#include "services/office/corrections/open_items/unmatched_transfers.h"
 #include "services/office/pay/incomplete_orders.h"
 #include "services/shared/fold.h"
 
@@ -46,40 +47,57 @@ static int64_t waiting_amount(const struct item_search *search, const struct ord
 	return order_convert(order, held->amount_minor);
 }
 
+struct waiting_search {
+	struct item_search *search;
+	struct cash_rules rules;
+};
+
+static void add_held(struct item_search *search, const struct order *order, const struct held *held)
+{
+	struct arena *arena = search->session->memory;
+	int32_t day = business_day(&search->snapshot->reference, held->time_ms);
+	struct open_item item = {
+		.kind = "waiting",
+		.key = arena_printf(arena, "%.*s\n%.*s\n%lld\n%lld", STR_ARG(order->order_id),
+		                    STR_ARG(held->type), (long long)held->time_ms,
+		                    (long long)held->amount_minor),
+		.subject = order->order_id,
+		.month = period_in_arena(PERIOD_MONTH, day, arena),
+		.message = waiting_event_message(order, held, arena),
+		.amount_minor = waiting_amount(search, order, held),
+		.order = order,
+	};
+
+	if (held->time_ms < search->until_ms)
+		open_item_add(search, item);
+}
+
 static void add_waiting(void *self, const struct order *order)
 {
-	struct item_search *search = self;
-	struct arena *arena = search->session->memory;
+	const struct waiting_search *waiting = self;
+	struct item_search *search = waiting->search;
 
-	for (uint32_t i = 0; i < order->internal.held.count; i++) {
-		const struct held *held = &order->internal.held.items[i];
-		int32_t day = business_day(&search->snapshot->reference, held->time_ms);
-		struct open_item item = {
-			.kind = "waiting",
-			.key = arena_printf(arena, "%.*s\n%.*s\n%lld\n%lld",
-			                    STR_ARG(order->order_id), STR_ARG(held->type),
-			                    (long long)held->time_ms,
-			                    (long long)held->amount_minor),
-			.subject = order->order_id,
-			.month = period_in_arena(PERIOD_MONTH, day, arena),
-			.message = waiting_event_message(order, held, arena),
-			.amount_minor = waiting_amount(search, order, held),
-			.order = order,
-		};
-
-		if (held->time_ms < search->until_ms &&
-		    waiting_event_is_item(&search->snapshot->reference, order, held))
-			open_item_add(search, item);
+	FOR_EACH (const struct held, held, order->internal.held) {
+		if (!waiting_event_is_item(&search->snapshot->reference, waiting->rules, order,
+		                           held))
+			continue;
+		if (!order->has_created_ms && event_is_transfer(held))
+			unmatched_transfer_add(
+				search, waiting->rules, order->order_id, held,
+				waiting_event_message(order, held, search->session->memory));
+		else
+			add_held(search, order, held);
 	}
 }
 
 static struct rc find(struct item_search *search)
 {
 	struct session *session = search->session;
+	struct waiting_search waiting = { search, cash_rules_of(&search->snapshot->reference) };
 
 	TRY(indexed_orders_each(session, STR("uncosted:orders"), INT32_MAX, add_uncosted, search));
 	TRY(indexed_orders_each(session, STR("unrated:orders"), INT32_MAX, add_unrated, search));
-	return waiting_orders_each(session, add_waiting, search);
+	return waiting_orders_each(session, add_waiting, &waiting);
 }
 
 const struct item_provider incomplete_items = { .find = find };

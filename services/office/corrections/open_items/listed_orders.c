@@ -5,6 +5,7 @@
 #include "services/lib/query/query.h"
 #include "services/lib/stored_orders/held_dependency.h"
 #include "services/lib/stored_orders/order_reader.h"
+#include "services/office/corrections/open_items/unmatched_transfers.h"
 #include "services/office/pay/used_fields.h"
 #include "services/workers.h"
 #include "services/orders/model/record.h"
@@ -96,16 +97,20 @@ struct rc waiting_orders_each(struct session *session, listed_order_fn *each, vo
 	return visit(session, ids, false, each, self);
 }
 
-/* A contract with a mistyped order ID leaves the intended order unsigned, and therefore unpaid. */
-bool waiting_event_is_item(const struct reference *ref, const struct order *order,
-                           const struct held *held)
+/* A contract or transfer with a mistyped order ID leaves the intended order wrongly paid. */
+bool waiting_event_is_item(const struct reference *ref, struct cash_rules rules,
+                           const struct order *order, const struct held *held)
 {
 	SCOPED_ARENA(scratch, 4096);
 
 	if (record_is_deleted(order))
 		return false;
-	return order->has_created_ms || (str_eq_c(held->type, contract_signed_type.name) &&
-	                                 !held->deleted && contracts_can_affect_pay(ref, &scratch));
+	if (order->has_created_ms)
+		return true;
+	if (event_is_transfer(held))
+		return transfer_can_affect_pay(rules, held) && !order_voids_transfer(order, held);
+	return str_eq_c(held->type, contract_signed_type.name) && !held->deleted &&
+	       contracts_can_affect_pay(ref, &scratch);
 }
 
 struct str waiting_event_message(const struct order *order, const struct held *held,

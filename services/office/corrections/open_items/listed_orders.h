@@ -5,6 +5,7 @@
 
 #include "events.h"
 #include "services/lib/session/session.h"
+#include "services/office/pay/cash_rules.h"
 
 /* The order is valid only during the call. */
 typedef void listed_order_fn(void *self, const struct order *);
@@ -21,7 +22,8 @@ struct rc waiting_orders_each(struct session *, listed_order_fn *, void *self);
 struct rc timers_list(struct session *, const struct worker *, struct str prefix,
                       struct str_list *ids);
 /* Returns false if a close only warns of the event. */
-bool waiting_event_is_item(const struct reference *, const struct order *, const struct held *);
+bool waiting_event_is_item(const struct reference *, struct cash_rules, const struct order *,
+                           const struct held *);
 struct str waiting_event_message(const struct order *, const struct held *, struct arena *);
 
 #endif

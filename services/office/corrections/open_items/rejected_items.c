@@ -8,6 +8,7 @@
 #include "services/lib/text/json_text.h"
 #include "services/lib/text/visible.h"
 #include "services/office/corrections/dlq/corrected.h"
+#include "services/office/corrections/open_items/unmatched_transfers.h"
 #include "services/office/pay/used_fields.h"
 #include "services/shared/fold.h"
 #include "services/workers.h"
@@ -139,7 +140,7 @@ struct rc rejection_is_accepted(struct session *session, const struct reference_
 	return OK;
 }
 
-/* ---- the items ---- */
+/* ---- the scan of one topic ---- */
 
 struct rejection_group {
 	struct str key;
@@ -149,9 +150,110 @@ struct rejection_group {
 
 struct topic_scan {
 	struct item_search *search;
+	const struct fleet *consumer_group;
 	const char *type_prefix; /* Only the events whose type begins with this can affect pay. */
 	struct id_map groups;
+	struct id_map expired; /* The items are struct expired_cash. */
+	struct cash_rules rules;
 };
+
+/* ---- transfers whose order never arrived ---- */
+
+struct expired_cash {
+	struct str order_id;
+	struct held_list events; /* The order's expired payments, refunds and voids. */
+};
+
+static bool has_expired(const struct dlq_entry *entry)
+{
+	return entry->ours && !entry->redriven && entry->reason == REASON_ORDER_MISSING;
+}
+
+/* Returns false unless the record is a payment, refund or void that expired without its order. */
+static bool read_expired(const struct dlq_record *record, struct arena *arena, struct str *order_id,
+                         struct held *out)
+{
+	struct envelope envelope;
+
+	if (!has_expired(record->entry) || !str_eq_c(record->letter->path, "/data/order_id") ||
+	    !dead_letter_decode(record->letter, record->scratch, &envelope) ||
+	    !str_starts(envelope.event.type, STR("payment.")))
+		return false;
+	*order_id = json_text_at(envelope.data, "order_id");
+	*out = (struct held){
+		.type = arena_str(arena, envelope.event.type),
+		.time_ms = envelope.event.time_ms,
+		.payment_id = arena_str(arena, json_text_at(envelope.data, "payment_id")),
+		.refund_id = arena_str(arena, json_text_at(envelope.data, "refund_id")),
+		.currency = arena_str(arena, json_text_at(envelope.data, "currency")),
+		.amount_minor = yyjson_get_sint(yyjson_obj_get(envelope.data, "amount")),
+	};
+	return order_id->len > 0;
+}
+
+static struct rc note_expired(void *self, const struct dlq_record *record)
+{
+	struct topic_scan *scan = self;
+	struct expired_cash *cash;
+	struct str order_id;
+	struct held event;
+
+	if (read_expired(record, scan->expired.arena, &order_id, &event)) {
+		cash = id_map_intern(&scan->expired, order_id);
+		LIST_APPEND(scan->expired.arena, cash->events, event);
+	}
+	return OK;
+}
+
+/* Returns true for either half of an expired transfer and its expired void. */
+static bool cancels_out(const struct topic_scan *scan, struct str order_id,
+                        const struct held *event)
+{
+	const struct expired_cash *cash = id_map_find(&scan->expired, order_id);
+
+	for (uint32_t i = 0; cash && i < cash->events.count; i++) {
+		const struct held *other = &cash->events.items[i];
+
+		if (event_is_transfer(event)
+		            ? event_voids_transfer(other, event)
+		            : event_is_transfer(other) && event_voids_transfer(event, other))
+			return true;
+	}
+	return false;
+}
+
+/* Sets `is_handled` unless the record must be listed as a rejection. Once its order has arrived, an
+ * expired transfer is such a rejection, because a redrive would count it. */
+static struct rc add_expired(struct topic_scan *scan, const struct dlq_record *record,
+                             bool *is_handled)
+{
+	struct session *session = scan->search->session;
+	struct order order = { 0 };
+	struct str order_id, document;
+	struct held event;
+
+	*is_handled = false;
+	if (!read_expired(record, record->scratch, &order_id, &event))
+		return OK;
+	*is_handled = cancels_out(scan, order_id, &event);
+	if (*is_handled || !event_is_transfer(&event))
+		return OK;
+	TRY(orders_read(session, scan->consumer_group, &order_id, 1, NULL, record->scratch,
+	                &document));
+	if (document.ptr && !data_decode(&order_type, document, &order, record->scratch))
+		return OK;
+	*is_handled = !order.has_created_ms;
+	if (*is_handled && !order_voids_transfer(&order, &event))
+		unmatched_transfer_add(scan->search, scan->rules, order_id, &event,
+		                       message_printf(session->memory,
+		                                      "%.*s of %.*s was refused: %.*s, %s",
+		                                      STR_ARG(event.type), STR_ARG(order_id),
+		                                      STR_ARG(record->letter->code),
+		                                      dead_letter_meaning(REASON_ORDER_MISSING)));
+	return OK;
+}
+
+/* ---- the items ---- */
 
 static void start_item(struct open_item *item, const struct dead_letter *letter,
                        const struct rejection *r, struct arena *arena)
@@ -177,12 +279,16 @@ static struct rc add_rejection(void *self, const struct dlq_record *record)
 	struct str currency, amount = STR("");
 	struct rejection r;
 	int64_t amount_minor;
+	bool is_handled;
 
 	if (record->entry->corrected)
 		return OK;
 	TRY(read_rejection(search->session, &search->snapshot->reference, record, &r));
 	if (r.is_counted || is_accepted(search->snapshot, record, &r) ||
 	    (r.is_readable && !str_starts(r.type, str_from_c(scan->type_prefix))))
+		return OK;
+	TRY(add_expired(scan, record, &is_handled));
+	if (is_handled)
 		return OK;
 	/* A message key can contain any bytes. */
 	r.subject = visible_text(str_of(r.subject.ptr, MIN(r.subject.len, MAX_KEY_BYTES)),
@@ -240,12 +346,21 @@ static bool is_open(const struct dlq_entry *entry)
 static struct rc scan_topic(struct item_search *search, const struct fleet *consumer_group,
                             const char *type_prefix)
 {
-	struct topic_scan scan = { search, type_prefix,
-		                   ID_MAP(struct rejection_group, search->session->memory) };
+	struct topic_scan scan = {
+		.search = search,
+		.consumer_group = consumer_group,
+		.type_prefix = type_prefix,
+		.groups = ID_MAP(struct rejection_group, search->session->memory),
+		.expired = ID_MAP(struct expired_cash, search->session->memory),
+	};
 	struct dlq_filter all = dlq_filter_all();
 	SCOPED_DLQ(dlq, search->session, consumer_group);
 
 	TRY(dlq_read(&dlq, &all, true));
+	if (dlq_choose(&dlq, has_expired)) {
+		scan.rules = cash_rules_of(&search->snapshot->reference);
+		TRY(dlq_visit_all(&dlq, note_expired, &scan));
+	}
 	dlq_choose(&dlq, is_open);
 	TRY(dlq_mark_chosen(&dlq, true));
 	TRY(dlq_visit_all(&dlq, add_rejection, &scan));

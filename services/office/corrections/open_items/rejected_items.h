@@ -2,6 +2,7 @@
 /*
  * Lists the rejected events that could affect pay, as one item per topic, reason and month. A
  * decision stores the offsets of the dead-letter topic, so it covers only the earlier rejections.
+ * A transfer that expired without its order remains the item of unmatched_transfers.h.
  *
  * Memory and errors follow the conventions in session.h.
  */

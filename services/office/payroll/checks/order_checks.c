@@ -615,7 +615,7 @@ static void report_groups(struct order_checks *k)
 	}
 }
 
-/* Pay per item is not due before the contract. However, if no order has one, contracts are probably
+/* This pay is not due before the contract. However, if no order has one, contracts are probably
  * not sent at all, and the pay would never be posted. */
 static void report_unsigned(struct order_checks *k, const struct order_group *payee)
 {
@@ -626,7 +626,7 @@ static void report_unsigned(struct order_checks *k, const struct order_group *pa
 
 	item.message =
 		message_printf(c->session->memory,
-	                       "of pay per item is not posted for %s, because these orders "
+	                       "of pay is not posted for %s, because these orders "
 	                       "have no signed contract: %s",
 	                       closing_label(c, STR("payee"), payee->id), group_text(k, payee));
 	if (k->has_contracts || c->offline)

@@ -216,16 +216,22 @@ static void check_offline_orders(struct closing *c)
 	}
 }
 
+struct waiting_check {
+	struct closing *closing;
+	struct cash_rules rules;
+};
+
 /* Warns of the waiting events that are not open items. */
 static void check_unknown_order(void *self, const struct order *order)
 {
-	struct closing *c = self;
+	const struct waiting_check *check = self;
+	struct closing *c = check->closing;
 
 	FOR_EACH (const struct held, held, order->internal.held) {
 		struct close_issue *issue;
 
 		if (held->time_ms >= c->month_end_ms || record_is_deleted(order) ||
-		    waiting_event_is_item(&c->snapshot->reference, order, held))
+		    waiting_event_is_item(&c->snapshot->reference, check->rules, order, held))
 			continue;
 		issue = closing_add_issue(c, CLOSE_WAITING_EVENT, order->order_id,
 		                          held->amount_minor);
@@ -300,6 +306,8 @@ struct rc closing_find_warnings(struct closing *c)
 		check_offline_orders(c);
 	if (c->offline || c->only_items)
 		return OK;
-	TRY(waiting_orders_each(c->session, check_unknown_order, c));
+	TRY(waiting_orders_each(
+		c->session, check_unknown_order,
+		&(struct waiting_check){ c, cash_rules_of(&c->snapshot->reference) }));
 	return check_adjustments(c, &ref);
 }
