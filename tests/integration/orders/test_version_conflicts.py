@@ -58,30 +58,41 @@ def ties_are_listed_until_a_newer_version_arrives(im: Importer) -> None:
     expect_cash(im, tie=(20000, 0), same=(20000, 0), cash=(20, 0))
 
 
+def after(day: str) -> str:
+    return f"2020-{day}T10:00:00.000Z"
+
+
 def doubled_cash_names_its_correction(im: Importer) -> None:
     late = "2020-03-05T10:00:00.400Z"
-    im.applies(MAPPING, {"Ana": 22}, data=export(("day", 80, 0), ("near", 80, 0), ("back", 80, 20)))
+    im.applies(MAPPING, {"Ana": 30},
+               data=export(("day", 80, 0), ("near", 80, 0), ("back", 80, 20), ("plain", 80, 0)))
     send(im, version("day", "03-05", paid=0), payment("near", "03-06", 8000, as_of=at("03-06")),
          refund("back", "03-10", 2000), version("clocks", "03-05", paid=4000, paid_at=at("03-05")),
          payment("clocks", "03-05", 4000, as_of=late) | {"time": late, "source": "/gateway"},
+         payment("plain", "03-06", 8000),
          version("moved", "03-05"), payment("moved", "03-05", 5000),
          payment("moved", "03-06", 5000), refund("moved", "03-10", 2000),
          event("payment.refunded", "moved", "03-10", payment_id="03-06", refund_id="03-10",
                amount=2000, as_of=at("03-11")))
     expect_items(im, day=("total_overridden", "later day"),
-                 near=("transfer_added", "payment.voided with payment_id 03-06"),
-                 back=("transfer_added", "payment_id 03-05 and refund_id 03-10"),
+                 near=("transfer_added", f"paid total and an as_of after {after('03-06')}"),
+                 back=("transfer_added", f"refunded total and an as_of after {after('03-10')}"),
+                 plain=("transfer_added", "payment.voided with payment_id 03-06"),
                  clocks=("transfer_added", f"paid total and an as_of after {late}"),
                  moved=("refund_repeated", "payment.voided"))
     restated = version("clocks", "03-05", paid=4000, paid_at=at("03-05"))
     restated["data"]["as_of"] = "2020-03-05T10:00:01Z"
     send(im, version("day", "03-06", paid=0), restated,
-         event("payment.voided", "near", "03-12", payment_id="03-06", as_of=at("03-12")),
-         *(event("payment.voided", name, "03-12", payment_id="03-05", refund_id="03-10",
-                 reason="duplicate") for name in ("moved", "back")))
+         version("near", "03-12", paid=8000), version("back", "03-12", refunded=2000),
+         event("payment.voided", "plain", "03-12", payment_id="03-06", reason="duplicate"),
+         event("payment.voided", "moved", "03-12", payment_id="03-05", refund_id="03-10",
+               reason="duplicate"))
+    # The corrections must survive the next versions of the transfers.
+    send(im, payment("near", "03-06", 8000, as_of=at("03-13")),
+         refund("back", "03-10", 2000, at("03-13")))
     expect_items(im)
     expect_cash(im, day=(0, 0), near=(8000, 0), back=(8000, 2000), clocks=(4000, 0),
-                moved=(10000, 2000))
+                moved=(10000, 2000), plain=(8000, 0))
 
 
 def a_held_refund_states_its_cause_and_a_chargeback_is_capped(im: Importer) -> None:

@@ -19,16 +19,19 @@ static const char *total_name(const struct order_doubt *doubt)
 }
 
 /* Voiding a transfer would also deduct it from a sender's later totals, so a sender of totals must
- * restate the total instead. */
+ * restate the total instead. So must a sender of versions, whose next version would undo a void. */
 static struct str correction_of_overlap(const struct order *order, const struct order_doubt *doubt,
                                         struct arena *arena)
 {
 	const struct order_cash *cash = order->internal.cash;
 	const struct order_running_total *total =
 		doubt->refund_id.ptr ? &cash->refunded : &cash->paid;
+	const struct order_version *version = order->internal.version;
+	const struct order_transfer *transfer =
+		cash_find(cash, doubt->payment_id, doubt->refund_id);
 
-	if (total->as_of_ms && order->internal.version) {
-		int64_t after_ms = MAX(doubt->time_ms, order->internal.version->latest.as_of_ms);
+	if ((total->as_of_ms && version) || (transfer && transfer->version)) {
+		int64_t after_ms = MAX(doubt->time_ms, version ? version->latest.as_of_ms : 0);
 
 		return message_printf(
 			arena,
