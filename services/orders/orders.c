@@ -153,8 +153,8 @@ static const struct redis_key keys[] = {
 	  STR_INIT("unrated:"), NULL },
 	{ "disputed:orders", "sorted set",
 	  "orders with a correction that their latest version contradicts, with conflicting "
-	  "versions, or with cash that may be reported twice, scored by the order's day in days "
-	  "since 1970",
+	  "versions, with cash that may be reported twice, or with a refund of a removed payment, "
+	  "scored by the order's day in days since 1970",
 	  STR_INIT("disputed:orders"), NULL },
 	{ "sent:contracts", "sorted set",
 	  "the contracts that have a version, which reveal a contract that has moved. The members "

@@ -595,6 +595,7 @@ static struct verdict v2_skip_recalculation(const struct event *event, struct ar
 	.may_limit_signed = v10_may_limit_signed, \
 	.can_change_currency = v10_can_change_currency, \
 	.holds_indefinitely = v10_holds_indefinitely, \
+	.tracks_orphaned_refunds = false, \
 	.awaits_currency = v10_awaits_currency, \
 	.expire = waiting_cause_of_transfer, \
 	.may_change_lead_counts = v10_may_change_lead_counts, \

@@ -52,6 +52,27 @@ int64_t transfer_amount_minor(const struct order_cash *cash, const struct order_
 	return payment && payment->deleted && !t->implied ? 0 : t->amount_minor;
 }
 
+const struct order_transfer *transfer_lost_payment(const struct order_cash *cash,
+                                                   const struct order_transfer *refund)
+{
+	const struct order_transfer *payment = payment_of(cash, refund);
+
+	if (!payment || !refund->amount_minor || refund->removal || refund->implied ||
+	    payment->implied)
+		return NULL;
+	if (payment->removal)
+		return payment->removal->source == SOURCE_IMPORT ? NULL : payment;
+	return payment->deleted ? payment : NULL;
+}
+
+bool cash_has_orphaned_refund(const struct order_cash *cash)
+{
+	FOR_EACH (const struct order_transfer, t, cash->transfers)
+		if (t->refund_id.ptr && transfer_lost_payment(cash, t))
+			return true;
+	return false;
+}
+
 /* ---- drafts ------------------------------------------------------------------ */
 
 static void *copy_items(const void *items, size_t count, size_t spare, size_t size,

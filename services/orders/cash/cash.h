@@ -39,6 +39,11 @@ struct order_transfer *cash_find_revision(const struct order_cash *, struct str 
 const struct order_removal *transfer_removal(const struct order_cash *,
                                              const struct order_transfer *);
 int64_t transfer_amount_minor(const struct order_cash *, const struct order_transfer *);
+/* Returns the payment with which a refund was removed, unless the refund itself was deleted too. An
+ * import moves the refunds of a payment that it corrects, so its voids do not count. */
+const struct order_transfer *transfer_lost_payment(const struct order_cash *,
+                                                   const struct order_transfer *refund);
+bool cash_has_orphaned_refund(const struct order_cash *);
 
 static inline bool transfer_is_live(const struct order_transfer *transfer)
 {

@@ -404,6 +404,15 @@ static void apply_transfer(const struct folding *f, const struct held *fact)
 	cash_store(&d, fact);
 }
 
+/* Only derived cash remembers the refunds of a voided payment, which may have moved. */
+static bool orphans_refunds(const struct folding *f, const struct held *fact)
+{
+	const struct order_payment *payment = record_payment(f->order, fact->payment_id);
+
+	return f->rules->tracks_orphaned_refunds && !fact->refund_id.ptr && payment &&
+	       payment->refunded_minor && source_digest(fact->source) != SOURCE_IMPORT;
+}
+
 /* A live transfer with an implied transfer's name is derived too, which records its source. */
 static bool needs_derivation(const struct folding *f, enum step step, const struct held *fact)
 {
@@ -413,7 +422,7 @@ static bool needs_derivation(const struct folding *f, enum step step, const stru
 	if (order->internal.cash || fact->has_as_of_ms)
 		return true;
 	if (step == STEP_VOID)
-		return false;
+		return orphans_refunds(f, fact);
 	if (step == STEP_REFUND && is_capped_refund(f, fact))
 		return true;
 	if (f->rules->repeats_transfer(f, fact))

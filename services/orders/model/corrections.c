@@ -4,6 +4,8 @@
 #include "common/base/array.h"
 #include "common/base/hash.h"
 #include "common/codec/event_format.h"
+#include "services/orders/cash/cash.h"
+#include "services/orders/model/rules.h"
 #include "services/shared/fold.h"
 
 /* ---- the values of fields ---------------------------------------------------- */
@@ -221,13 +223,17 @@ void disputes_index(const struct folding *f)
 	struct order_internal *internal = &f->order->internal;
 	const struct order_cash *cash = f->order->has_voided_at_ms ? NULL : internal->cash;
 	bool disputed = internal->version && internal->version->latest.has_conflict;
-	bool undated = false;
+	bool undated = false, has_removal = false;
 
 	for (uint32_t i = 0; cash && i < cash->transfers.count; i++) {
-		const struct record_version *version = cash->transfers.items[i].version;
+		const struct order_transfer *transfer = &cash->transfers.items[i];
+		const struct record_version *version = transfer->version;
 
 		disputed |= version && version->has_conflict;
+		has_removal |= transfer->deleted || transfer->removal;
 	}
+	disputed |=
+		has_removal && f->rules->tracks_orphaned_refunds && cash_has_orphaned_refund(cash);
 	for (uint32_t i = 0; i < internal->amendments.count; i++)
 		disputed |= correction_is_disputed(f->order, &internal->amendments.items[i]);
 	for (uint32_t i = 0; cash && i < cash->doubts.count; i++)

@@ -63,8 +63,10 @@ struct rules {
 	struct verdict (*expire)(const struct order *, const struct held *);
 	bool (*awaits_currency)(const struct order *, const struct held *);
 	bool (*can_change_currency)(const struct order *);
-	/* If true, the order's held events neither expire nor count as waiting. */
+	/* If true, the order's held events do not expire, and normally do not count as waiting. */
 	bool (*holds_indefinitely)(const struct order *);
+	/* If true, an order keeps the refunds of a removed payment, and is listed for the close. */
+	bool tracks_orphaned_refunds;
 	order_update *settle;
 	order_update *settle_signed_limit;
 	bool (*may_limit_signed)(const struct order *, enum step, const struct held *);
@@ -171,6 +173,7 @@ static inline bool checks_every_retry_time(const struct reference *ref, struct s
 	.awaits_currency = waiting_needs_currency, \
 	.can_change_currency = record_lacks_cash, \
 	.holds_indefinitely = record_is_deleted, \
+	.tracks_orphaned_refunds = true, \
 	.settle = order_settle, \
 	.settle_signed_limit = signed_limit_settle, \
 	.may_limit_signed = signed_limit_may_apply, \

@@ -5,6 +5,7 @@
  */
 #include "common/base/message_text.h"
 #include "services/lib/text/json_text.h"
+#include "services/office/corrections/open_items/copied_orders.h"
 #include "services/office/corrections/open_items/listed_orders.h"
 #include "services/office/corrections/open_items/open_items.h"
 #include "services/office/corrections/open_items/sent_copies.h"
@@ -25,9 +26,25 @@ static void add_order(void *self, const struct order *order)
 	open_item_add_order(&d->item, order, d->search->session->memory);
 }
 
-static struct rc add_contract_payees(struct duplicate *d)
+/* Deleting only the contract of a copied order would leave the rest of that order counting. */
+static struct rc complete_contract_item(struct duplicate *d)
 {
-	return listed_orders_each(d->search->session, d->copies->keys, add_order, d);
+	struct session *session = d->search->session;
+	struct copied_orders copied;
+
+	TRY(copied_orders_find(session, d->copies->keys, &copied));
+	if (copied.message.ptr) {
+		d->item.message = copied.message;
+		d->item.details = copied.deletions;
+	} else {
+		struct str advice = message_printf(
+			session->memory, "If the whole order was renumbered, send order.voided for "
+					 "the former order instead.");
+
+		d->item.message = message_printf(session->memory, "%.*s %.*s",
+		                                 STR_ARG(d->item.message), STR_ARG(advice));
+	}
+	return listed_orders_each(session, d->copies->keys, add_order, d);
 }
 
 static struct rc add_visit_payees(struct duplicate *d)
@@ -50,9 +67,9 @@ static struct rc add_activity_payees(struct duplicate *d)
 
 static const struct kind {
 	const char *set, *type, *key_field, *id_field;
-	struct rc (*add_payees)(struct duplicate *);
+	struct rc (*complete_item)(struct duplicate *);
 } kinds[] = {
-	{ "sent:contracts", "contract.signed", "order_id", "milestone_id", add_contract_payees },
+	{ "sent:contracts", "contract.signed", "order_id", "milestone_id", complete_contract_item },
 	{ "sent:visits", "visit.registered", "customer_key", "visit_id", add_visit_payees },
 	{ "sent:activities", "activity.recorded", "payee_id", "activity_id", add_activity_payees },
 };
@@ -74,20 +91,44 @@ static struct str deletion_of(const struct kind *kind, const struct sent_copies 
 	return buf_str(&text);
 }
 
-/* If no copy is older than the others, the user must choose among all of them. */
+/* Returns the deletions of all copies, or only of those that another version has outdated. */
 static struct str_list deletions_of(const struct kind *kind, const struct sent_copies *copies,
-                                    struct arena *arena)
+                                    bool only_outdated, struct arena *arena)
 {
-	struct str_list all = { 0 }, outdated = { 0 };
+	struct str_list deletions = { 0 };
 
-	for (uint32_t i = 0; i < copies->keys.count; i++) {
-		struct str deletion = deletion_of(kind, copies, i, arena);
+	for (uint32_t i = 0; i < copies->keys.count; i++)
+		if (!only_outdated || copies->as_of_ms.items[i] < copies->newest_ms)
+			LIST_APPEND(arena, deletions, deletion_of(kind, copies, i, arena));
+	return deletions;
+}
 
-		LIST_APPEND(arena, all, deletion);
-		if (copies->as_of_ms.items[i] < copies->newest_ms)
-			LIST_APPEND(arena, outdated, deletion);
-	}
-	return outdated.count || all.count < 2 ? outdated : all;
+static struct str describe_outdated(const struct kind *kind, struct str id, struct arena *arena)
+{
+	return message_printf(
+		arena,
+		"The record with the %s %.*s has moved, but an outdated copy still counts. Delete "
+		"that copy by sending %s with the current time as as_of, and with the data in this "
+		"open item's details. If a listed copy is correct, send it again with the current "
+		"time as as_of.",
+		kind->id_field, STR_ARG(id), kind->type);
+}
+
+/* The details offer no deletions, because sending them all would also delete the correct copy. */
+static struct str describe_tie(const struct kind *kind, const struct sent_copies *copies,
+                               struct arena *arena)
+{
+	struct buf keys = { .arena = arena };
+
+	FOR_EACH (const struct str, key, copies->keys)
+		buf_printf(&keys, "%s%.*s", keys.len ? ", " : "", STR_ARG(*key));
+	return message_printf(
+		arena,
+		"The record with the %s %.*s counts with the same as_of under each %s in this "
+	        "list: "
+		"%.*s. Send the correct copy again with the current time as as_of. This open item "
+		"then lists the deletions of the other copies.",
+		kind->id_field, STR_ARG(copies->id), kind->key_field, STR_ARG(buf_str(&keys)));
 }
 
 static struct rc add_duplicate(struct item_search *search, const struct kind *kind,
@@ -97,20 +138,17 @@ static struct rc add_duplicate(struct item_search *search, const struct kind *ki
 	struct duplicate d = { search,
 		               copies,
 		               { .kind = "record_duplicated", .subject = copies->id } };
-	struct str_list deletions = deletions_of(kind, copies, arena);
+	struct str_list outdated = deletions_of(kind, copies, true, arena);
 
-	if (!deletions.count)
+	if (!outdated.count && copies->keys.count < 2)
 		return OK;
-	d.item.key = sent_copies_item_key(copies->id, deletions, arena);
-	d.item.details = deletions;
-	d.item.message = message_printf(
-		arena,
-		"The record with the %s %.*s has moved, but an outdated copy still counts. Delete "
-		"that copy by sending %s with the current time as as_of, and with the data in this "
-		"open item's details. If a listed copy is correct, send it again with the current "
-		"time as as_of.",
-		kind->id_field, STR_ARG(copies->id), kind->type);
-	TRY(kind->add_payees(&d));
+	d.item.key = sent_copies_item_key(
+		copies->id, outdated.count ? outdated : deletions_of(kind, copies, false, arena),
+		arena);
+	d.item.details = outdated;
+	d.item.message = outdated.count ? describe_outdated(kind, copies->id, arena)
+	                                : describe_tie(kind, copies, arena);
+	TRY(kind->complete_item(&d));
 	open_item_add(search, d.item);
 	return OK;
 }

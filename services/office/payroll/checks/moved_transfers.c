@@ -4,6 +4,7 @@
 #include "common/base/hash.h"
 #include "common/base/timestamp.h"
 #include "services/lib/stored_orders/order_reader.h"
+#include "services/office/corrections/open_items/copied_orders.h"
 #include "services/office/corrections/open_items/listed_orders.h"
 #include "services/office/payroll/close/gate.h"
 #include "services/orders/cash/transfer_source.h"
@@ -16,9 +17,6 @@
 /* A source's IDs are unique if at most one of this many orders has a copy. */
 #define ORDERS_PER_COPY 5
 #define SOURCE_KEY_BYTES (sizeof(int64_t) + 1)
-#define PART_OF(record)                                                             \
-	.payment_id = (record)->payment_id, .amount_minor = (record)->amount_minor, \
-	.time_ms = (record)->time_ms
 
 /* A payment or refund that counts in an order. */
 struct transfer {
@@ -42,9 +40,10 @@ struct transfer_copies {
 	struct str first_order_id;
 	struct str_list other_order_ids;
 	bool is_reused, is_repeated;
+	bool has_equal_amounts;
 };
 
-struct earlier_day {
+struct other_day {
 	struct str name;
 	int64_t start_ms;
 };
@@ -55,7 +54,7 @@ struct moved_transfers moved_transfers_start(struct closing *c)
 
 	return (struct moved_transfers){ c, ID_MAP(struct transfer_copies, arena),
 		                         ID_MAP(struct transfer_source, arena),
-		                         .earlier_days = ID_MAP(struct earlier_day, arena) };
+		                         .other_days = ID_MAP(struct other_day, arena) };
 }
 
 /* ---- collecting ---- */
@@ -105,20 +104,25 @@ static void add_copy(struct transfer_copies *copies, struct str order_id,
 	                    copies->other_order_ids.count == MAX_MOVES;
 	copies->is_repeated =
 		is_repeated && (copies->is_repeated || !copies->other_order_ids.count);
+	copies->has_equal_amounts |= first->amount_minor == transfer->amount_minor;
 	LIST_APPEND(arena, copies->other_order_ids, arena_str(arena, order_id));
+}
+
+static void add_day(struct moved_transfers *m, int64_t time_ms)
+{
+	int32_t day = (int32_t)(time_ms / MS_PER_DAY);
+	struct other_day *other;
+	char date[10];
+
+	date_format(day, date);
+	other = id_map_intern(&m->other_days, str_of(date, sizeof(date)));
+	other->start_ms = day * MS_PER_DAY;
 }
 
 void moved_transfers_add_arrival(struct moved_transfers *m, int64_t time_ms)
 {
-	int32_t day = (int32_t)(time_ms / MS_PER_DAY);
-	struct earlier_day *earlier;
-	char date[10];
-
-	if (time_ms >= m->closing->month_start_ms || time_ms < closing_start_ms(m->closing))
-		return;
-	date_format(day, date);
-	earlier = id_map_intern(&m->earlier_days, str_of(date, sizeof(date)));
-	earlier->start_ms = day * MS_PER_DAY;
+	if (time_ms < m->closing->month_start_ms && time_ms >= closing_start_ms(m->closing))
+		add_day(m, time_ms);
 }
 
 /* The key consists of the source's digest, the kind of transfer and the ID. */
@@ -128,6 +132,35 @@ static struct str key_of(int64_t source, const struct transfer *transfer, char *
 	buffer[sizeof(source)] = transfer->is_refund ? 'r' : 'p';
 	memcpy(buffer + SOURCE_KEY_BYTES, transfer->id.ptr, transfer->id.len);
 	return str_of(buffer, SOURCE_KEY_BYTES + transfer->id.len);
+}
+
+static bool is_comparable_id(struct str id)
+{
+	return id.len >= MIN_ID_BYTES && id.len <= LIMIT_ID_BYTES;
+}
+
+void moved_transfers_watch(struct moved_transfers *m, const struct sent_transfer *sent)
+{
+	const struct transfer transfer = { .id = sent->id, .is_refund = sent->is_refund };
+	char buffer[SOURCE_KEY_BYTES + LIMIT_ID_BYTES];
+	struct str key;
+
+	if (!sent->source || !is_comparable_id(sent->id))
+		return;
+	key = key_of(sent->source, &transfer, buffer);
+	id_map_intern(&m->by_id, key);
+	id_map_intern(&m->sources, str_of(key.ptr, SOURCE_KEY_BYTES));
+	if (sent->time_ms < m->closing->month_start_ms || sent->time_ms >= m->closing->month_end_ms)
+		add_day(m, sent->time_ms);
+}
+
+/* Such an order can be a copy, of which only the contract was deleted. */
+static bool has_deleted_contract(const struct order *order)
+{
+	FOR_EACH (const struct order_milestone_version, stored, order->internal.milestone_versions)
+		if (stored->step == STEP_CONTRACT && !stored->has_time_ms)
+			return true;
+	return false;
 }
 
 static void count_order(struct moved_transfers *m, struct str source_key)
@@ -152,8 +185,7 @@ static void add_part(struct moved_transfers *m, const struct order *order, struc
 	struct transfer_copies *copies;
 	struct str key;
 
-	if (!source || !payment || !part.amount_minor || transfer.id.len < MIN_ID_BYTES ||
-	    transfer.id.len > LIMIT_ID_BYTES ||
+	if (!source || !payment || !part.amount_minor || !is_comparable_id(transfer.id) ||
 	    (!transfer.is_refund && payment->refunded_minor >= payment->amount_minor))
 		return;
 	key = key_of(source, &transfer, buffer);
@@ -169,7 +201,7 @@ static void add_part(struct moved_transfers *m, const struct order *order, struc
 		return;
 	count_order(m, str_of(key.ptr, SOURCE_KEY_BYTES));
 	if (transfer.stated.as_of_ms >= month_start_ms - MS_PER_DAY ||
-	    order->created_ms >= month_start_ms)
+	    order->created_ms >= month_start_ms || has_deleted_contract(order))
 		moved_transfers_add_arrival(m, transfer.time_ms);
 }
 
@@ -182,15 +214,16 @@ static void add_transfers(struct moved_transfers *m, const struct order *order, 
 		FOR_EACH (const struct order_transfer, t, order->internal.cash->transfers)
 			if (!t->implied && !t->removal)
 				add_part(m, order,
-				         (struct cash_part){ t, PART_OF(t),
+				         (struct cash_part){ t, TRANSFER_PART_OF(t),
 				                             .refund_id = t->refund_id },
 				         only_known);
 		return;
 	}
 	FOR_EACH (const struct order_payment, p, order->payments)
-		add_part(m, order, (struct cash_part){ PART_OF(p) }, only_known);
+		add_part(m, order, (struct cash_part){ TRANSFER_PART_OF(p) }, only_known);
 	FOR_EACH (const struct order_refund, r, order->refunds)
-		add_part(m, order, (struct cash_part){ PART_OF(r), .refund_id = r->refund_id },
+		add_part(m, order,
+		         (struct cash_part){ TRANSFER_PART_OF(r), .refund_id = r->refund_id },
 		         only_known);
 }
 
@@ -199,8 +232,7 @@ void moved_transfers_add_order(struct moved_transfers *m, const struct order *or
 	add_transfers(m, order, false);
 }
 
-static struct rc add_earlier_order(void *self, int32_t partition, struct str id,
-                                   struct str document)
+static struct rc add_other_order(void *self, int32_t partition, struct str id, struct str document)
 {
 	SCOPED_ARENA(scratch, 8192);
 	struct order order;
@@ -228,17 +260,24 @@ static void add_order_to_item(void *self, const struct order *order)
 	open_item_add_order(&moved->item, order, moved->arena);
 }
 
-/* The key includes the orders, so that a further move reopens an accepted item. */
-static struct rc add_item(struct closing *c, const struct transfer_copies *copies)
+/* The key includes the orders, so that a further move reopens an accepted item. Equal payments
+ * that have not evidently moved are listed only if their orders are copies. */
+static struct rc add_item(struct closing *c, const struct transfer_copies *copies, bool is_moved)
 {
 	struct arena *arena = c->session->memory;
 	struct moved_item moved = { .copies = copies, .arena = arena };
 	struct str_list ids = copies->other_order_ids;
 	struct buf names = { .arena = arena };
+	struct copied_orders copied = { 0 };
 	int32_t day = business_day(&c->snapshot->reference, copies->first.time_ms);
 
 	LIST_APPEND(arena, ids, copies->first_order_id);
 	SORT(ids, id_map_by_id);
+	if (!copies->first.is_refund)
+		TRY(copied_orders_find(c->session, ids, &copied));
+	/* A contract that counts twice has its own item, with the same advice. */
+	if (copied.message.ptr ? copied.contract_counts_twice : !is_moved)
+		return OK;
 	FOR_EACH (const struct str, id, ids)
 		buf_printf(&names, "%s%.*s", names.len ? ", " : "", STR_ARG(*id));
 	TRY(listed_orders_each(c->session, ids, add_order_to_item, &moved));
@@ -251,6 +290,10 @@ static struct rc add_item(struct closing *c, const struct transfer_copies *copie
 		"The payment or refund %.*s counts in each of these orders: %.*s. If it has moved, "
 		"delete it from the former order. If each order has a part, accept this item.",
 		STR_ARG(copies->first.id), STR_ARG(buf_str(&names)));
+	if (copied.message.ptr) {
+		moved.item.message = copied.message;
+		moved.item.details = copied.deletions;
+	}
 	closing_add_item(c,
 	                 copies->first.is_refund ? CLOSE_REFUND_REPEATED : CLOSE_PAYMENT_DUPLICATED,
 	                 moved.item);
@@ -301,21 +344,58 @@ static bool has_moved(const struct moved_transfers *m, const struct transfer_cop
 
 struct rc moved_transfers_report(struct moved_transfers *m, const struct fleet *orders)
 {
-	const struct earlier_day *days = id_map_sort(&m->earlier_days, id_map_by_id);
+	const struct other_day *days = id_map_sort(&m->other_days, id_map_by_id);
 
 	/* Consecutive days are read together. */
-	for (unsigned i = 0; i < m->earlier_days.count;) {
+	for (unsigned i = 0; i < m->other_days.count;) {
 		struct order_range range = { .from_ms = days[i].start_ms,
 			                     .end_ms = days[i].start_ms,
 			                     .archived_since_ms = days[i].start_ms };
 
-		for (; i < m->earlier_days.count && days[i].start_ms == range.end_ms; i++)
+		for (; i < m->other_days.count && days[i].start_ms == range.end_ms; i++)
 			range.end_ms += MS_PER_DAY;
-		TRY(orders_each_between(m->closing->session, orders, range, add_earlier_order, m));
+		TRY(orders_each_between(m->closing->session, orders, range, add_other_order, m));
 	}
 	count_copies(m);
-	FOR_EACH_IN_MAP (const struct transfer_copies, copies, m->by_id)
-		if (has_moved(m, copies))
-			TRY(add_item(m->closing, copies));
+	FOR_EACH_IN_MAP (const struct transfer_copies, copies, m->by_id) {
+		bool is_moved = has_moved(m, copies);
+
+		if (is_moved || (copies->has_equal_amounts && !copies->first.is_refund))
+			TRY(add_item(m->closing, copies, is_moved));
+	}
 	return OK;
+}
+
+static void add_holder(struct transfer_holders *holders, struct str order_id, bool is_unique,
+                       struct arena *arena)
+{
+	if (!str_list_has(&holders->order_ids, order_id))
+		LIST_APPEND(arena, holders->order_ids, order_id);
+	if (is_unique)
+		LIST_APPEND(arena, holders->with_unique_id, order_id);
+}
+
+/* Finance can move a transfer under its own source, so every source is searched. */
+void moved_transfers_add_holders(const struct moved_transfers *m, const struct sent_transfer *sent,
+                                 struct transfer_holders *holders)
+{
+	const struct transfer transfer = { .id = sent->id, .is_refund = sent->is_refund };
+	char buffer[SOURCE_KEY_BYTES + LIMIT_ID_BYTES];
+
+	if (!is_comparable_id(sent->id))
+		return;
+	FOR_EACH_IN_MAP (const struct transfer_source, source, m->sources) {
+		const struct transfer_copies *copies;
+		int64_t digest;
+		bool is_unique;
+
+		memcpy(&digest, source->key.ptr, sizeof(digest));
+		copies = id_map_find(&m->by_id, key_of(digest, &transfer, buffer));
+		if (!copies || !copies->first_order_id.ptr || copies->is_reused)
+			continue;
+		is_unique = digest == sent->source && !source->reuses_ids;
+		add_holder(holders, copies->first_order_id, is_unique, m->by_id.arena);
+		FOR_EACH (const struct str, order_id, copies->other_order_ids)
+			add_holder(holders, *order_id, is_unique, m->by_id.arena);
+	}
 }

@@ -15,15 +15,40 @@
 struct moved_transfers {
 	struct closing *closing;
 	struct id_map by_id, sources;
-	struct id_map earlier_days; /* The former order can be among the orders of these days. */
+	struct id_map
+		other_days; /* A copy can be among the orders of these days outside the month. */
 	unsigned order_count;
+};
+
+/* Initializes a struct cash_part from a stored or held transfer. */
+#define TRANSFER_PART_OF(record)                                                    \
+	.payment_id = (record)->payment_id, .amount_minor = (record)->amount_minor, \
+	.time_ms = (record)->time_ms
+
+/* A payment or refund that does not count in its own order. */
+struct sent_transfer {
+	struct str id;
+	bool is_refund;
+	int64_t source; /* See transfer_source_sender(). */
+	int64_t amount_minor, time_ms;
+};
+
+struct transfer_holders {
+	struct str_list order_ids;
+	/* These orders have the ID from the same source, whose IDs are otherwise unique. */
+	struct str_list with_unique_id;
 };
 
 struct moved_transfers moved_transfers_start(struct closing *);
 void moved_transfers_add_order(struct moved_transfers *, const struct order *);
 /* Notes the time of a payment or refund that has arrived since the previous close. */
 void moved_transfers_add_arrival(struct moved_transfers *, int64_t time_ms);
-/* Reads the orders of the earlier days, and adds one open item for each moved transfer. */
+/* Reads the orders of the other days, and adds one open item for each moved transfer. */
 struct rc moved_transfers_report(struct moved_transfers *, const struct fleet *orders);
+/* Makes the report also search the orders of the transfer's day for its ID. */
+void moved_transfers_watch(struct moved_transfers *, const struct sent_transfer *);
+/* After the report, this adds the orders in which the transfer's ID counts, unless it is reused. */
+void moved_transfers_add_holders(const struct moved_transfers *, const struct sent_transfer *,
+                                 struct transfer_holders *);
 
 #endif

@@ -22,6 +22,7 @@
 #include "services/office/payroll/checks/changed_orders.h"
 #include "services/office/payroll/checks/formula_checks.h"
 #include "services/office/payroll/checks/moved_transfers.h"
+#include "services/office/payroll/checks/stranded_cash.h"
 #include "services/office/payroll/checks/unmatched_orders.h"
 #include "services/office/payroll/close/close_state.h"
 #include "services/orders/model/crediting.h"
@@ -63,6 +64,7 @@ struct order_checks {
 	struct id_map overpayment_notes, examined, uncategorized, inverted_rates, partner_sellers;
 	struct id_map unmatched;
 	struct moved_transfers transfers;
+	struct stranded_cash stranded;
 	struct currency_sales domestic_sales;
 	struct order_group without_seller;
 	bool pays_partners, pays_per_item, pays_margin, has_contracts;
@@ -490,6 +492,8 @@ static void check_order(struct order_checks *k, const struct order *order)
 	if (!is_placed_or_paid(c, order) && !is_refunded_or_credited(c, order))
 		return;
 	id_set_add(&k->examined, order->order_id);
+	if (!c->offline)
+		stranded_cash_add_order(&k->stranded, order);
 	check_values(k, order);
 	if (!str_eq_c(order->status, "open") || !is_placed_or_paid(c, order))
 		return;
@@ -531,6 +535,7 @@ static void check_changed_order(void *self, const struct order *order)
 	struct order_checks *k = self;
 	struct str_list payees;
 
+	stranded_cash_add_order(&k->stranded, order);
 	if (!order->has_created_ms || order->created_ms >= k->closing->month_end_ms ||
 	    order_last_activity_ms(order) < closing_start_ms(k->closing))
 		return;
@@ -692,7 +697,9 @@ static struct rc check_stored_orders(struct order_checks *k)
 	TRY(orders_each_between(c->session, &orders, range, check_document, k));
 	TRY(changed_orders_find(c, &k->examined, &k->transfers, &changed));
 	TRY(listed_orders_each(c->session, changed, check_changed_order, k));
-	return moved_transfers_report(&k->transfers, &orders);
+	TRY(stranded_cash_add_unlisted(&k->stranded));
+	TRY(moved_transfers_report(&k->transfers, &orders));
+	return stranded_cash_report(&k->stranded);
 }
 
 struct rc closing_check_orders(struct closing *c)
@@ -706,6 +713,7 @@ struct rc closing_check_orders(struct closing *c)
 		                  .inverted_rates = no_groups,
 		                  .partner_sellers = no_groups,
 		                  .transfers = moved_transfers_start(c),
+		                  .stranded = { .transfers = &k.transfers },
 		                  .uncategorized = category_checks_start(c),
 		                  .unmatched = unmatched_orders_start(c),
 		                  .foreign_sales = ID_MAP(struct currency_sales, memory),
