@@ -17,6 +17,8 @@ struct rc month_argument(const char *text, int32_t *first_day)
 void payout_balances_add(struct payout_balances *sums, const struct statement_issued *s)
 {
 	sums->deferred_minor += s->deferred_minor;
+	if (s->deferred_minor < 0)
+		sums->included_minor -= s->deferred_minor;
 	sums->balance_minor += s->balance_minor;
 	sums->owed_minor += s->owed_minor;
 	sums->any |= s->has_deferred_minor || s->has_balance_minor || s->has_owed_minor;

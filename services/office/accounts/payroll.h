@@ -15,6 +15,7 @@
 /* The sums of the statements' fields of the same names. */
 struct payout_balances {
 	int64_t deferred_minor, balance_minor, owed_minor;
+	int64_t included_minor; /* The earlier pay that negative `deferred` amounts include. */
 	bool any; /* A statement has one of the fields. */
 };
 

@@ -175,12 +175,17 @@ static bool is_blocked(const struct close_result *r)
 static void print_balances(const struct invocation *invocation, const struct close_result *r)
 {
 	struct arena *arena = invocation->memory;
-	int64_t deferred_minor = r->balances.deferred_minor;
+	int64_t included_minor = r->balances.included_minor;
+	int64_t deferred_minor = r->balances.deferred_minor + included_minor;
 
-	buf_printf(invocation->out,
-	           "accounts: %.*s %s, %.*s of advances outstanding, %.*s owed to payees\n",
-	           STR_ARG(amount_text(arena, MAX(deferred_minor, -deferred_minor), r->currency)),
-	           deferred_minor < 0 ? "of earlier pay included" : "deferred",
+	buf_put_lit(invocation->out, "accounts: ");
+	if (deferred_minor || !included_minor)
+		buf_printf(invocation->out, "%.*s deferred, ",
+		           STR_ARG(amount_text(arena, deferred_minor, r->currency)));
+	if (included_minor)
+		buf_printf(invocation->out, "%.*s of earlier pay included, ",
+		           STR_ARG(amount_text(arena, included_minor, r->currency)));
+	buf_printf(invocation->out, "%.*s of advances outstanding, %.*s owed to payees\n",
 	           STR_ARG(amount_text(arena, r->balances.balance_minor, r->currency)),
 	           STR_ARG(amount_text(arena, r->balances.owed_minor, r->currency)));
 }
