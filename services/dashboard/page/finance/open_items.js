@@ -41,10 +41,10 @@ const CORRECTION_PAGES = {
 	missing_target: "quotas",
 	no_taker: "staff",
 	not_recalculated: "corrections",
-	repriced: "uploads",
 	restarted_window: "plans",
 	unknown_partner: "uploads",
 };
+const REFERENCE_DATA_PAGES = ["staff", "plans", "quotas", "uploads"];
 const ACCOUNT_KINDS = [
 	"leaver_balance",
 	"leaver_payment",
@@ -101,12 +101,21 @@ function recalculationLink(items) {
 	return link(word("remedy.corrections"), "corrections", earliestMonth, scope);
 }
 
+// A repriced item does not record which kind of published data caused it.
+function referenceDataLinks() {
+	return REFERENCE_DATA_PAGES.map((page, index) => [
+		index > 0 ? " · " : null,
+		link(word(`remedy.${page}`), page),
+	]);
+}
+
 /** @param {Item[]} items These have the same cause. */
 function correctionLink(items) {
 	const [{ kind, subject, message }] = items;
 	if (kind === "skipped_period")
 		return link(word("closeOpenMonth", format.monthName(subject)), "month-end", subject);
 	if (ACCOUNT_KINDS.includes(kind)) return link(word("accountsTitle"), "payee-accounts");
+	if (kind === "repriced") return referenceDataLinks();
 	const page = CORRECTION_PAGES[kind];
 	if (page === "corrections") return recalculationLink(items);
 	if (page) return link(word(`remedy.${page}`), page);
