@@ -30,6 +30,14 @@ const struct target_defined_row *target_find_row(const struct target_defined *ta
 	return NULL;
 }
 
+bool target_states_month(const struct target_defined_row *row, int month)
+{
+	for (uint32_t i = 0; row && i < row->unset_months.count; i++)
+		if (row->unset_months.items[i] == month)
+			return row->months.items[month - 1] != 0;
+	return row != NULL;
+}
+
 int64_t target_of_month(const struct target_defined *target, struct str measure, int32_t day)
 {
 	struct civil_date date = civil_from_days(day);

@@ -20,6 +20,9 @@ bool scope_parse(struct str scope, struct str *kind, struct str *id);
 /* Returns NULL if the target is NULL or has no such row. */
 const struct target_defined_row *target_find_row(const struct target_defined *, struct str measure,
                                                  int64_t year);
+/* Returns true if the row, which may be NULL, has a target or an explicit 0 for the month, which is
+ * counted from 1. */
+bool target_states_month(const struct target_defined_row *, int month);
 /* These return the target of the month or ISO week containing the day. The record may be NULL. */
 int64_t target_of_month(const struct target_defined *, struct str measure, int32_t day);
 int64_t target_of_week(const struct target_defined *, struct str measure, int32_t day);

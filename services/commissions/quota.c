@@ -88,7 +88,6 @@ static int64_t window_last_ms(const struct quota *q)
 
 struct target_sum {
 	int64_t total, millionths; /* Proration by day leaves a fraction, which counts for items. */
-	bool missing;
 };
 
 static struct target_sum sum_months(const struct quota *q,
@@ -115,7 +114,6 @@ static struct target_sum sum_months(const struct quota *q,
 		sum.total += days == month_days ? target : target * days / month_days;
 		if (days < month_days)
 			sum.millionths += target * days % month_days * PIECE / month_days;
-		sum.missing |= !row && days > 0;
 	}
 	return sum;
 }
@@ -216,30 +214,4 @@ bool quota_inputs_differ(const struct quota *q, const struct reference *other)
 		            employed_days(other, q->payee_id, day))
 			return true;
 	return false;
-}
-
-struct str quota_missing_measure(const struct quota *q, const struct plan_defined *plan,
-                                 const struct plan_defined_component *component)
-{
-	const struct plan_defined_factor *factor = component->factor;
-	struct str measure = component_target_measure(component);
-
-	if ((component->quota.ptr || component->target_pay.ptr) &&
-	    sum_months(q, component, measure).missing)
-		return measure;
-	if (component->target_pay.ptr && sum_months(q, component, component->target_pay).missing)
-		return component->target_pay;
-	for (uint32_t i = 0; factor && factor->bands.items->has_from_ppm && i < factor->by.count;
-	     i++) {
-		const struct plan_defined_component *source =
-			component_find(plan, factor->by.items[i]);
-		struct quota span;
-
-		if (!source)
-			continue;
-		span = quota_for_source(q, source);
-		if (sum_months(&span, source, component_target_measure(source)).missing)
-			return component_target_measure(source);
-	}
-	return str_of(NULL, 0);
 }

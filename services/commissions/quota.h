@@ -43,9 +43,5 @@ bool quota_differs(const struct quota *, const struct reference *other, const st
 /* Returns true if `other` has any different target or employed day in the window, all of which a
  * formula can read. */
 bool quota_inputs_differ(const struct quota *, const struct reference *other);
-/* Returns a measure that `quota`, `target_pay` or `factor` needs, but for which the payee has no
- * target row. Returns an absent string if there is none. */
-struct str quota_missing_measure(const struct quota *, const struct plan_defined *,
-                                 const struct plan_defined_component *);
 
 #endif

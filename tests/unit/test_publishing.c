@@ -393,7 +393,8 @@ static void a_table_changes_only_what_it_names(void **state)
 		  "target",
 		  "team:t",
 		  "{\"target_id\":\"team:t\",\"rows\":[{\"measure\":\"net\",\"year\":2026,"
-		  "\"months\":[100,100,100,100,100,100,100,100,100,100,100,0]}]}" },
+		  "\"months\":[100,100,100,100,100,100,100,100,100,100,100,0],\"unset_months\":[12]"
+		  "}]}" },
 		{ "a list of units leaves their managers",
 		  { "[" HIRED ",{\"kind\":\"team\",\"unit_id\":\"t\",\"manager_id\":\"ann\"}]",
 		    "kind,unit_id,name\nteam,t,First\n" },

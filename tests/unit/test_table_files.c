@@ -207,7 +207,7 @@ static void empty_is_told_from_absent(void **state)
 	must_read("unit_id,kind,name,parent_id\nt-1,team,,r-1\n",
 	          "{\"kind\":\"team\",\"name\":null,\"parent_id\":\"r-1\",\"unit_id\":\"t-1\"}");
 	must_read("target_id,measure,year,jan,mar\ncompany:all,leads,2026,5,\n",
-	          "\"months\":[5,null,0,null,null,null,null,null,null,null,null,null]");
+	          "\"months\":[5,null,false,null,null,null,null,null,null,null,null,null]");
 	must_read("payee_id,last_day\np-1,30.11.2026\n", "\"last_day\":\"2026-11-30\"");
 }
 

@@ -42,6 +42,8 @@ static void put_fields(struct view *v, const struct kind *kind, const struct rec
 
 	json_put_open(&v->json, "fields", '[');
 	for (const struct field *f = type->fields; f < type->fields + type->field_count; f++) {
+		if (str_eq(f->name, STR("unset_months")))
+			continue; /* A form leaves these months empty. */
 		json_open(&v->json, '{');
 		json_put_str(&v->json, "name", f->name);
 		json_put_label(&v->json, kind->word, f->name, v->arena);

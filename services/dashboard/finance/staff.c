@@ -75,6 +75,12 @@ static void put_quotas(struct view *v, struct str kind, struct str id)
 		json_put_str(&v->json, "measure", row->measure);
 		json_put_i64(&v->json, "year", row->year);
 		put_values(v, "months", row->measure, &row->months, company->currency);
+		if (row->unset_months.count) {
+			json_put_open(&v->json, "unset_months", '[');
+			FOR_EACH (const int64_t, month, row->unset_months)
+				json_i64(&v->json, *month);
+			json_close(&v->json, ']');
+		}
 		if (row->weeks.count)
 			put_values(v, "weeks", row->measure, &row->weeks, company->currency);
 		json_close(&v->json, '}');

@@ -92,6 +92,7 @@ schemas:
       measure: string | The measure.
       year: integer | The calendar year.
       months: string[] | The twelve values as in a spreadsheet, with money in major units.
+      unset_months?: integer[] | The months, from 1 to 12, whose 0 stands for a missing target.
       weeks?: string[] | The values of the ISO weeks, in the same form.
   EmployeeLogin:
     description: A login from the users file.

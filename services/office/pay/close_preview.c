@@ -321,6 +321,30 @@ struct id_map close_preview_group(const struct id_map *payees, unsigned first, s
 	return group;
 }
 
+struct manager_search {
+	const struct reference *ref;
+	bool has_left;
+};
+
+static void note_manager(void *self, const void *record)
+{
+	struct manager_search *search = self;
+	const struct unit_defined *unit = record;
+
+	search->has_left |= unit->manager_id.ptr &&
+	                    !reference_person(search->ref, unit->manager_id, INT64_MAX - 1);
+}
+
+/* The check of overrides reads the aggregates of the units whose manager has left. */
+static bool has_departed_manager(const struct reference *ref)
+{
+	struct manager_search search = { .ref = ref };
+
+	if (reference_has_components(ref))
+		reference_each_from(ref, &unit_defined_type, 0, note_manager, &search);
+	return search.has_left;
+}
+
 struct rc close_preview_start(const struct close_preview_request *request, struct close_preview *p)
 {
 	const struct reference *ref = &p->request.reference;
@@ -360,6 +384,7 @@ struct rc close_preview_start(const struct close_preview_request *request, struc
 	else /* The pay that one close posts counts in the contests of the next. */
 		options.aggregates |= reference_has_contest_on(ref, STR("commission"), 0);
 	if (!request->reader) {
+		options.aggregates |= has_departed_manager(ref);
 		options.state.load = NULL;
 		options.workers[2].worker = &orders_worker;
 		options.workers[3].worker = &leads_worker;

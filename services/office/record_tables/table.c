@@ -49,11 +49,12 @@ unsigned table_columns(const struct sheet *sheet)
 
 /* ---- months and weeks ----------------------------------------------------------------- */
 
-/* Returns the item's months or weeks. Empty cells are 0, and periods without a column are null or
- * 0. */
+/* Returns the item's months or weeks. If the table is to be merged, an empty month is false and a
+ * period without a column is null. All other periods start as 0. */
 static json_t *periods_of(const struct table_state *t, json_t *item, enum column_role role)
 {
 	const char *name = role == COLUMN_WEEK ? "weeks" : "months";
+	bool marks_empty = role == COLUMN_MONTH && t->how->empty_is_null;
 	json_t *periods = json_object_get(item, name);
 
 	if (periods)
@@ -64,7 +65,8 @@ static json_t *periods_of(const struct table_state *t, json_t *item, enum column
 		                      t->how->empty_is_null ? json_null() : json_integer(0));
 	FOR_EACH_N (const struct table_column, column, t->header.columns, t->header.count)
 		if (column->role == role)
-			json_array_set_new(periods, column->period - 1, json_integer(0));
+			json_array_set_new(periods, column->period - 1,
+			                   marks_empty ? json_false() : json_integer(0));
 	json_object_set_new(item, name, periods);
 	return periods;
 }

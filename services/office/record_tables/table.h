@@ -28,7 +28,7 @@ struct table_reading {
 	const struct company_defined *company; /* This is optional; see company_words.h. */
 	struct findings *findings;
 	/* If set, an empty cell becomes null, so that it differs from an omitted column. A
-	 * target's empty month is 0, and an omitted month is null. */
+	 * target's empty month is false, and an omitted month is null. */
 	bool empty_is_null;
 	/* Sheets once gave thresholds in minor units in this installation, so a threshold whose
 	 * unit has changed is read only from a table with a format column. */

@@ -73,6 +73,12 @@ static bool have_same(const json_t *a, const json_t *b, const char *member)
 	return json_equal(json_object_get(a, member), json_object_get(b, member));
 }
 
+/* An empty cell is false, and removes the month's target. */
+static bool is_given(const json_t *period)
+{
+	return json_is_integer(period) || json_is_false(period);
+}
+
 /* Returns false if both items have a value for the same period. */
 static bool fill_omitted(json_t *into, const json_t *item)
 {
@@ -81,9 +87,9 @@ static bool fill_omitted(json_t *into, const json_t *item)
 		const json_t *from = json_object_get(item, period_lists[list]);
 
 		for (size_t i = 0; i < json_array_size(from); i++) {
-			if (!json_is_integer(json_array_get(from, i)))
+			if (!is_given(json_array_get(from, i)))
 				continue;
-			if (json_is_integer(json_array_get(to, i)))
+			if (is_given(json_array_get(to, i)))
 				return false;
 			json_array_set(to, i, json_array_get(from, i));
 		}

@@ -397,8 +397,8 @@ teach({
 	quotaFormBudget: ["Budget (spend)", "预算（支出）"],
 	quotaFormYear: ["Calendar year", "自然年"],
 	quotaFormHint: [
-		"Amounts are in {0}. Leave a month empty if it has no quota.",
-		"金额单位：{0}。没有目标的月份请留空。",
+		"Amounts are in {0}. Enter 0 for a month without a quota, and leave a month empty if its quota is not known yet.",
+		"金额单位：{0}。没有目标的月份请填 0，目标尚未确定的月份请留空。",
 	],
 	quotaFormCopy: ["Copy January to all months", "将一月复制到各月"],
 });

@@ -98,6 +98,7 @@ function toSheetRow(quota) {
 			row[column] = withClearDecimals(quota[listName]?.[index]);
 		}
 	}
+	for (const month of quota.unset_months ?? []) row[MONTHS[month - 1]] = undefined;
 	return row;
 }
 

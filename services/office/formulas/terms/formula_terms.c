@@ -18,6 +18,7 @@
 #include "services/office/formulas/formula_rules.h"
 #include "services/office/formulas/formula_shape.h"
 #include "services/office/formulas/terms/comparison.h"
+#include "services/office/pay/target_gaps.h"
 #include "services/shared/conversion.h"
 
 struct terms_check {
@@ -193,7 +194,7 @@ static struct rc check_closed_months(struct terms_check *k, struct formula_reque
 	return formula_inputs_each(&inputs, check_late_differences, k);
 }
 
-/* ---- targets of zero --------------------------------------------------------- */
+/* ---- missing targets --------------------------------------------------------- */
 
 static const struct bonus_posted_formula_input *find_unreachable(
 	const struct bonus_posted_formula_input_list *inputs)
@@ -239,6 +240,23 @@ static void check_zero_target(struct terms_check *k, struct formula_window *w, i
 		       "target, unless 0 is intended.",
 		       k->label, STR_ARG(w->calculation.component_id), STR_ARG(target->key),
 		       STR_ARG(target->period));
+}
+
+static void check_target_gaps(struct terms_check *k, struct formula_window *w,
+                              const struct bonus_posted_formula *c)
+{
+	FOR_EACH_FORMULA_ROW (row, w) {
+		struct target_gap gap = { 0 };
+
+		if (formula_reads(row->formula, FORMULA_TARGET))
+			gap = formula_gap(k->payee, row);
+		if (!gap.measure.ptr)
+			continue;
+		add_issue(k, CLOSE_MISSING_TARGET, "partial", c->component_id, 0,
+		          target_gap_message(&gap, k->payee->ref, c->component_id, c->period,
+		                             k->arena));
+		return;
+	}
 }
 
 /* ---- partial windows --------------------------------------------------------- */
@@ -424,6 +442,7 @@ static void check_window(struct terms_check *k, struct formula_window *w)
 	check_unreachable(k, c);
 	if (c->error)
 		return;
+	check_target_gaps(k, w, c);
 	check_payroll_start(k, w, c);
 	check_baseline(k, w, c);
 	if (w->is_sales)

@@ -3,6 +3,7 @@
 #include "common/domain/money.h"
 #include "services/commissions/factor.h"
 #include "services/lib/replay/id_set.h"
+#include "services/office/pay/target_gaps.h"
 #include "services/office/pay/window_changes.h"
 #include "services/office/payroll/close/gate.h"
 
@@ -30,6 +31,33 @@ static struct open_item window_item(const struct closing *c, struct str payee_id
 	};
 }
 
+static int64_t window_earned(const struct reference *ref, const struct totals_window *window,
+                             struct arena *arena)
+{
+	struct window_parts parts = window_rows(ref, window, 0, arena);
+
+	if (parts.count && component_is_dated(parts.all->component))
+		parts = window_days(ref, window, ALL_SLICES, arena);
+	return window_parts_accumulate(&parts) ? parts_due(parts.all, parts.count) : 0;
+}
+
+/* A missing month can only raise the quota, so it does not matter while the first tier applies. A
+ * quota of 0 selects that tier. */
+static bool depends_on_target(const struct closing *c, const struct totals_window *window,
+                              const struct plan_defined_component *component)
+{
+	const struct reference *ref = &c->snapshot->reference;
+	struct totals_window unreached = *window;
+
+	if (component->target_pay.ptr)
+		return true;
+	if (component->factor || window->target_minor == 0)
+		return window->total_minor > 0 || window->due_minor != 0;
+	unreached.target_minor = 0;
+	return window_earned(ref, window, c->session->memory) !=
+	       window_earned(ref, &unreached, c->session->memory);
+}
+
 /* Checks a window that the close of the month starting on `first_day` pays, or has paid. */
 static void check_window(struct closing *c, struct str payee_id, const struct totals *totals,
                          const struct totals_window *window, int32_t first_day)
@@ -39,18 +67,21 @@ static void check_window(struct closing *c, struct str payee_id, const struct to
 	const struct plan_defined *plan;
 	const struct plan_defined_component *component = window_component(ref, window, &plan);
 	struct period_name month = period_of(PERIOD_MONTH, first_day);
-	struct str period = window->period.ptr ? window->period : period_str(&month), measure;
+	struct str period = window->period.ptr ? window->period : period_str(&month);
+	struct reference current = close_preview_reference(&c->preview);
 	struct slice_key end = { period_end(PERIOD_MONTH, first_day), NO_SLICE };
 	bool has_no_month = window->has_full_months && window->full_months == 0;
 	struct open_item item;
+	struct target_gap gap = { 0 };
 	struct quota quota;
 
 	if (!component || first_day < reference_payable_day(ref))
 		return;
 	quota = quota_for(ref, payee_id, component, first_day);
 	quota_follow_repricing(&quota, totals);
-	measure = quota_missing_measure(&quota, plan, component);
-	if (!measure.ptr && has_no_month) {
+	if (depends_on_target(c, window, component))
+		gap = quota_gap(&quota, &current, plan, component, arena);
+	if (!gap.measure.ptr && has_no_month) {
 		if (first_day == c->first_day && window_before(window, end, arena).total_minor > 0)
 			ADD_ISSUE(
 				c, CLOSE_NO_FULL_MONTH, payee_id, 0,
@@ -60,20 +91,23 @@ static void check_window(struct closing *c, struct str payee_id, const struct to
 				STR_ARG(window->component_id));
 		return;
 	}
-	if (!measure.ptr &&
+	if (!gap.measure.ptr &&
 	    (!window->has_target_minor || window->target_minor != 0 || window->total_minor <= 0))
 		return;
 	item = window_item(c, payee_id, window->component_id, period);
 	item.month = period_str(&month);
 	item.left_to_close &= first_day == c->first_day;
 	item.amount_minor = component_counts_money(component) ? window->total_minor : 0;
-	if (measure.ptr)
+	if (gap.is_partial)
+		item.message = target_gap_message(&gap, ref, window->component_id, period, arena);
+	else if (gap.measure.ptr &&
+	         (component->quota.ptr || component->target_pay.ptr || component->factor))
 		item.message = message_printf(
 			arena,
 			"%s has no %.*s target for %.*s, which component %.*s needs: publish the "
 			"target, even if it is 0",
-			closing_label(c, STR("payee"), payee_id), STR_ARG(measure), STR_ARG(period),
-			STR_ARG(window->component_id));
+			closing_label(c, STR("payee"), payee_id), STR_ARG(gap.measure),
+			STR_ARG(period), STR_ARG(window->component_id));
 	else
 		item.message = describe_zero_target(c, &item, component, period);
 	closing_add_item(c, CLOSE_MISSING_TARGET, item);
@@ -114,16 +148,6 @@ static struct totals_window with_whole_factor(const struct reference *ref,
 		                  factor_of_sum(factor, &quota, split->component, split->windows));
 	}
 	return window;
-}
-
-static int64_t window_earned(const struct reference *ref, const struct totals_window *window,
-                             struct arena *arena)
-{
-	struct window_parts parts = window_rows(ref, window, 0, arena);
-
-	if (parts.count && component_is_dated(parts.all->component))
-		parts = window_days(ref, window, ALL_SLICES, arena);
-	return window_parts_accumulate(&parts) ? parts_due(parts.all, parts.count) : 0;
 }
 
 /* Adds the pay that the windows within the split one lose through their factors. */

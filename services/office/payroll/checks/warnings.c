@@ -296,6 +296,7 @@ struct rc closing_find_warnings(struct closing *c)
 	const struct reference ref = reference_at_close(&c->snapshot->reference, c->first_day);
 
 	TRY(closing_check_awards(c, ref));
+	TRY(closing_check_overrides(c));
 	for (unsigned i = 0; i < c->preview.statement_count; i++)
 		check_unreached(c, &c->preview.statements[i]);
 	for (unsigned i = 0; i < c->preview.statement_count && !c->offline && !c->result->closed;

@@ -125,6 +125,8 @@ struct rc closing_check_plan_inputs(struct closing *);
 void closing_check_scores(struct closing *);
 /* Lists the issues of the preview's pools and prizes (warnings.c). */
 struct rc closing_check_awards(struct closing *, struct reference);
+/* Lists the overrides that nobody earns, because a manager has left (override_checks.c). */
+struct rc closing_check_overrides(struct closing *);
 /* Lists the issues that only the stored orders reveal (order_checks.c). */
 struct rc closing_check_orders(struct closing *);
 /* The check of the orders calls this for each open order (formula_returns.c). */

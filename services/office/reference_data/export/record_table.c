@@ -41,17 +41,23 @@ static bool is_weeks(const struct field *field)
 	return field->kind == FIELD_INTS && str_eq(field->name, STR("weeks"));
 }
 
+/* These months are written as empty cells. */
+static bool is_unset_months(const struct field *field)
+{
+	return field->kind == FIELD_INTS && str_eq(field->name, STR("unset_months"));
+}
+
 /* A displayed plan lists its base rates in the same column as its tiers. */
 static bool shows_tiers(const struct record_table *t)
 {
 	return t->for_people && strcmp(t->kind->word, "plan") == 0;
 }
 
+static const char *const months[MONTHS] = { "jan", "feb", "mar", "apr", "may", "jun",
+	                                    "jul", "aug", "sep", "oct", "nov", "dec" };
+
 static void add_item_columns(struct record_table *t, const struct record_type *type)
 {
-	static const char *const months[MONTHS] = { "jan", "feb", "mar", "apr", "may", "jun",
-		                                    "jul", "aug", "sep", "oct", "nov", "dec" };
-
 	FOR_EACH_N (const struct field, field, type->fields, type->field_count) {
 		if (is_months(field))
 			for (unsigned m = 0; m < MONTHS; m++)
@@ -229,7 +235,8 @@ bool record_table_fields(const struct record_table *t, const struct record_type 
 			record_table_put(t, line, is_rate(field) ? TABLE_RATE : field->name,
 			                 record_table_value(t, type, record, field));
 			whole &= reads_back(field, (const void *)list);
-		} else if (!is_months(field) && !is_weeks(field) && field != kind_rows(t->kind)) {
+		} else if (!is_months(field) && !is_weeks(field) && !is_unset_months(field) &&
+		           field != kind_rows(t->kind)) {
 			whole &= field->kind != FIELD_LIST && field->kind != FIELD_STRINGS &&
 			                         field->kind != FIELD_INTS
 			                 ? field->has < 0
@@ -260,6 +267,9 @@ static void put_target_row(const struct record_table *t, const struct target_def
 {
 	put_targets(t, row->measure, &row->months, STR("jan"), line);
 	put_targets(t, row->measure, &row->weeks, STR("w1"), line);
+	for (int month = 1; month <= MONTHS; month++)
+		if (!target_states_month(row, month))
+			record_table_put(t, line, str_from_c(months[month - 1]), STR(""));
 }
 
 /* ---- lines ---------------------------------------------------------------------------- */

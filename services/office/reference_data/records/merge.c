@@ -5,6 +5,7 @@
 #include "common/base/timestamp.h"
 #include "events.h"
 #include "services/office/record_tables/table.h"
+#include "services/office/reference_data/records/target_merge.h"
 
 #define MONTHS 12
 
@@ -49,12 +50,22 @@ static json_t *find_row(const struct kind *kind, const json_t *rows, const json_
 }
 
 /* A month or week without a column keeps its published value or has no target. */
-static void fill_periods(json_t *row, const json_t *before, const char *list)
+static void fill_months(json_t *row, const json_t *before)
 {
-	json_t *periods = json_object_get(row, list);
+	for (size_t i = 0; i < json_array_size(json_object_get(row, "months")); i++) {
+		const json_t *value = target_json_month(row, i);
+
+		target_json_set_month(row, i,
+		                      json_is_null(value) ? target_json_month(before, i) : value);
+	}
+}
+
+static void fill_weeks(json_t *row, const json_t *before)
+{
+	json_t *periods = json_object_get(row, "weeks");
 
 	for (size_t i = 0; i < json_array_size(periods); i++) {
-		const json_t *was = json_array_get(json_object_get(before, list), i);
+		const json_t *was = json_array_get(json_object_get(before, "weeks"), i);
 
 		if (!json_is_integer(json_array_get(periods, i)))
 			json_array_set_new(periods, i, json_integer(json_integer_value(was)));
@@ -69,8 +80,8 @@ static void fill_target(json_t *row, const json_t *before)
 		for (size_t i = 0; i < MONTHS; i++)
 			json_array_append_new(json_object_get(row, "months"), json_null());
 	}
-	fill_periods(row, before, "months");
-	fill_periods(row, before, "weeks");
+	fill_months(row, before);
+	fill_weeks(row, before);
 }
 
 /* Without an `of` column, a row refers to the only published row for its measure. */

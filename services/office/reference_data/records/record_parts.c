@@ -3,6 +3,9 @@
 
 #include "events.h"
 #include "services/office/reference_data/records/merge.h"
+#include "services/office/reference_data/records/target_merge.h"
+
+#define MONTHS 12
 
 /* These identify a record, or are derived from its other fields. */
 #define NEVER_INHERITED STR("valid_from|version|examples|transitions|first_offset_s")
@@ -36,13 +39,20 @@ static struct str row_name(const struct kind *kind, const json_t *row, struct ar
 	return buf_str(&name);
 }
 
-/* A period without a column is null. */
+static bool is_months(const char *periods)
+{
+	return strcmp(periods, "months") == 0;
+}
+
+/* A period without a column is null, and a month without a target is false. */
 static void add_periods(struct id_map *parts, struct str prefix, json_t *row, const char *periods)
 {
 	for (size_t i = 0; i < json_array_size(json_object_get(row, periods)); i++) {
-		json_t *value = json_array_get(json_object_get(row, periods), i);
+		json_t *value = is_months(periods)
+		                        ? target_json_month(row, i)
+		                        : json_array_get(json_object_get(row, periods), i);
 
-		if (json_is_integer(value))
+		if (json_is_integer(value) || json_is_false(value))
 			add_part(parts, (struct record_part){
 						arena_printf(parts->arena, "%.*s/%s/%zu",
 			                                     STR_ARG(prefix), periods, i + 1),
@@ -85,9 +95,12 @@ struct id_map record_parts_of(const struct kind *kind, json_t *record, struct ar
 	return parts;
 }
 
-/* A missing target equals 0. */
+/* A missing target equals 0 only for a week. */
 static bool has_value(const struct record_part *part, const json_t *value)
 {
+	if (part->periods && is_months(part->periods) &&
+	    json_is_integer(part->value) != json_is_integer(value))
+		return false;
 	return part->periods ? json_integer_value(part->value) == json_integer_value(value)
 	                     : json_equal(part->value, value);
 }
@@ -126,6 +139,14 @@ static void set_period(json_t *row, const struct record_part *part)
 {
 	json_t *periods = get_list(row, part->periods);
 
+	if (is_months(part->periods)) {
+		for (size_t i = json_array_size(periods); i < MONTHS; i++) {
+			json_array_append_new(periods, json_false());
+			target_json_set_month(row, i, json_false());
+		}
+		target_json_set_month(row, part->index, part->value);
+		return;
+	}
 	while (json_array_size(periods) <
 	       json_array_size(json_object_get(part->row, part->periods)))
 		json_array_append_new(periods, json_integer(0));

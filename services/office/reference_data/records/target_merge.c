@@ -37,12 +37,21 @@ static bool has_same_values(const struct int_list *a, const struct int_list *b)
 	return true;
 }
 
+static bool has_same_unset_months(const struct target_defined_row *a,
+                                  const struct target_defined_row *b)
+{
+	for (int month = 1; month <= MONTHS; month++)
+		if (target_states_month(a, month) != target_states_month(b, month))
+			return false;
+	return true;
+}
+
 bool target_has_row(const struct target_defined *target, const struct target_defined_row *row)
 {
 	const struct target_defined_row *own = target_find_row(target, row->measure, row->year);
 
 	return own && has_same_values(&own->months, &row->months) &&
-	       has_same_values(&own->weeks, &row->weeks);
+	       has_same_values(&own->weeks, &row->weeks) && has_same_unset_months(own, row);
 }
 
 bool target_omits_year(const struct definition *target, int year)
@@ -58,6 +67,35 @@ bool target_omits_year(const struct definition *target, int year)
 			return false;
 	}
 	return json_array_size(rows) > 0;
+}
+
+/* ---- unset months ------------------------------------------------------------ */
+
+json_t *target_json_month(const json_t *row, size_t index)
+{
+	const json_t *unset = json_object_get(row, "unset_months");
+	json_t *value = json_array_get(json_object_get(row, "months"), index);
+
+	for (size_t i = 0; !json_integer_value(value) && i < json_array_size(unset); i++)
+		if (json_integer_value(json_array_get(unset, i)) == (json_int_t)index + 1)
+			return json_false();
+	return value ? value : json_false();
+}
+
+void target_json_set_month(json_t *row, size_t index, const json_t *value)
+{
+	json_t *unset = json_array();
+
+	for (size_t i = 0; i < MONTHS; i++)
+		if (i == index ? !json_is_integer(value) : json_is_false(target_json_month(row, i)))
+			json_array_append_new(unset, json_integer((json_int_t)i + 1));
+	json_array_set_new(json_object_get(row, "months"), index,
+	                   json_integer(json_integer_value(value)));
+	if (json_array_size(unset))
+		json_object_set(row, "unset_months", unset);
+	else
+		json_object_del(row, "unset_months");
+	json_decref(unset);
 }
 
 /* ---- withdrawn rows ---------------------------------------------------------- */
@@ -82,6 +120,8 @@ void target_expand_withdrawals(json_t *record)
 		if (!json_is_true(all) && !json_is_true(json_object_get(row, "withdrawn")))
 			continue;
 		json_object_set_new(row, "months", zeros_new(MONTHS));
+		for (size_t month = 0; month < MONTHS; month++)
+			target_json_set_month(row, month, json_false());
 		json_object_set_new(row, "weeks", zeros_new(TARGET_WEEKS));
 		json_object_set_new(row, "withdrawn", json_true());
 	}

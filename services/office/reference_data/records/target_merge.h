@@ -3,7 +3,7 @@
  * Publishing a target changes only the years and measures that the file names, in every file
  * format. Each published record therefore repeats the rows of the records that it replaces.
  *
- * A withdrawn row is published with twelve zeros, which means "no target". It cannot simply be
+ * A withdrawn row is published with twelve unset months. It cannot simply be
  * omitted, because quotas and pools would then find it in an earlier record.
  *
  * Merged records live in the document's arena. Errors are added to the findings.
@@ -21,6 +21,11 @@ void target_expand_withdrawals(json_t *record);
 /* Merges the new records of one target ID with its published history, and sorts them by time. */
 void target_merge(const struct chain *, struct definition *, unsigned count, struct document *,
                   struct findings *);
+
+/* These access the month with this index in a row's JSON, which may be NULL for reading. A month
+ * without a target is false, which is stored as 0 and listed in `unset_months`. */
+json_t *target_json_month(const json_t *row, size_t index);
+void target_json_set_month(json_t *row, size_t index, const json_t *value);
 
 /* Returns the sum of a row's months or weeks. */
 int64_t target_total(const struct int_list *);
