@@ -79,9 +79,12 @@ class Targets(unittest.TestCase):
         self.check([], tiers(), quotas(",5000,5000"), people=people + "2026-11-01,\n",
                    days=QUARTER[1:])
 
-    def test_months_before_the_starting_month_need_no_target(self):
+    def test_months_before_the_starting_month_need_a_target_for_their_sales(self):
         company = "company_id,timezone,currency,payable_from\nall,UTC,USD,2026-11\n"
         self.check([], tiers(), company, quotas(",5000,5000"), days=QUARTER[1:])
+        self.check(["2026-10"], tiers(), company, quotas(",10000,10000"))
+        self.check(["2026-10"], formula("IF(ACTUAL(revenue, team) >= TARGET(revenue, team), 9, 0)"),
+                   company, quotas(",10000,10000", "revenue", "team:east"))
 
     def test_a_formula_needs_the_targets_of_its_units(self):
         plan = formula("IF(ACTUAL(revenue, team) >= TARGET(revenue, team), 1500, 0)")

@@ -384,7 +384,9 @@ struct rc close_preview_start(const struct close_preview_request *request, struc
 	else /* The pay that one close posts counts in the contests of the next. */
 		options.aggregates |= reference_has_contest_on(ref, STR("commission"), 0);
 	if (!request->reader) {
-		options.aggregates |= has_departed_manager(ref);
+		/* The check of targets reads the sales before `payable_from`. */
+		options.aggregates |=
+			has_departed_manager(ref) || reference_payable_day(ref) != INT32_MIN;
 		options.state.load = NULL;
 		options.workers[2].worker = &orders_worker;
 		options.workers[3].worker = &leads_worker;

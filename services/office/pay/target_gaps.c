@@ -11,17 +11,39 @@
 #include "common/reference/closing.h"
 #include "common/reference/employment.h"
 #include "services/lib/query/snapshot.h"
+#include "services/scoreboard/row.h"
 #include "services/shared/aggregate_table.h"
 
 struct gap_search {
 	const struct reference *ref; /* The window's pay is calculated from this data. */
-	const struct reference *current;
+	struct needed_targets needed;
 	struct day_span days;
 	int32_t end_day;        /* The paying window ends before this day. */
 	bool only_whole_months; /* The component has `prorate: months`. */
 	struct arena *arena;
 	int64_t total; /* Each search adds the targets that it finds. */
 };
+
+struct rc first_target_day(const struct record_reader *records, struct query *q,
+                           const struct reference *ref, int32_t *out)
+{
+	int32_t start_day = *out = reference_start_day(ref);
+	const struct figures *sales[11];
+
+	if (start_day == INT32_MIN)
+		return OK;
+	for (int i = 0; i < (int)ARRAY_LENGTH(sales); i++)
+		sales[i] = records_query(
+			records, q, &sales_entity,
+			KEY(KEY_SALES, STR("company"), STR("all"),
+		            period_in_arena(PERIOD_MONTH, months_after(start_day, -i - 1),
+		                            q->arena)));
+	TRY(query_run(q));
+	for (int i = 0; i < (int)ARRAY_LENGTH(sales); i++)
+		if (sales[i]->orders || sales[i]->collected_minor)
+			*out = months_after(start_day, -i - 1);
+	return OK;
+}
 
 static bool unit_exists(const struct reference *ref, struct str unit_id, int64_t at_ms)
 {
@@ -38,7 +60,7 @@ static bool needs_target(const struct gap_search *s, struct str scope, int32_t d
 	struct str id = scope, kind = str_split(&id, ':');
 	int32_t days;
 
-	if (day < reference_start_day(s->current))
+	if (day < s->needed.first_day)
 		return false;
 	if (scope_is_unit(kind))
 		return unit_exists(s->ref, id, reference_month_end_ms(s->ref, day - 1)) ||
@@ -67,7 +89,7 @@ static const struct target_defined_row *find_row(const struct gap_search *s,
 static bool is_confirmed_zero(const struct gap_search *s, const struct target_gap *gap,
                               struct civil_date date)
 {
-	const struct target_defined_row *row = find_row(s, s->current, gap, date.year);
+	const struct target_defined_row *row = find_row(s, s->needed.current, gap, date.year);
 
 	return target_states_month(row, date.month) && row->months.items[date.month - 1] == 0;
 }
@@ -95,12 +117,12 @@ static struct target_gap find_gap(struct gap_search *s, struct str scope, struct
 
 /* ---- tables ------------------------------------------------------------------ */
 
-static struct target_gap find_quota_gap(const struct quota *q, const struct reference *current,
+static struct target_gap find_quota_gap(const struct quota *q, struct needed_targets needed,
                                         const struct plan_defined_component *component,
                                         struct str measure, struct arena *arena)
 {
 	struct gap_search s = { &q->ref,
-		                current,
+		                needed,
 		                { q->first_day, q->end_day },
 		                q->end_day,
 		                str_eq(component->prorate, STR("months")),
@@ -110,7 +132,7 @@ static struct target_gap find_quota_gap(const struct quota *q, const struct refe
 	return find_gap(&s, arena_printf(arena, "%s%.*s", prefix, STR_ARG(q->payee_id)), measure);
 }
 
-struct target_gap quota_gap(const struct quota *q, const struct reference *current,
+struct target_gap quota_gap(const struct quota *q, struct needed_targets needed,
                             const struct plan_defined *plan,
                             const struct plan_defined_component *component, struct arena *arena)
 {
@@ -118,10 +140,10 @@ struct target_gap quota_gap(const struct quota *q, const struct reference *curre
 	struct target_gap gap = { 0 };
 
 	if (component_has_quota(component))
-		gap = find_quota_gap(q, current, component, component_target_measure(component),
+		gap = find_quota_gap(q, needed, component, component_target_measure(component),
 		                     arena);
 	if (!gap.measure.ptr && component->target_pay.ptr)
-		gap = find_quota_gap(q, current, component, component->target_pay, arena);
+		gap = find_quota_gap(q, needed, component, component->target_pay, arena);
 	if (!factor || !factor->bands.items->has_from_ppm)
 		return gap;
 	for (uint32_t i = 0; !gap.measure.ptr && i < factor->by.count; i++) {
@@ -132,7 +154,7 @@ struct target_gap quota_gap(const struct quota *q, const struct reference *curre
 		if (!source)
 			continue;
 		span = quota_for_source(q, source);
-		gap = find_quota_gap(&span, current, source, component_target_measure(source),
+		gap = find_quota_gap(&span, needed, source, component_target_measure(source),
 		                     arena);
 	}
 	return gap;
@@ -143,6 +165,7 @@ struct target_gap quota_gap(const struct quota *q, const struct reference *curre
 struct formula_probe {
 	struct formula_payee *payee;
 	const struct formula_window *row;
+	int32_t first_day;
 	int64_t multiple; /* A partial sum is read as this multiple of its value. */
 	struct target_gap gap;
 };
@@ -152,7 +175,10 @@ static bool read_target(void *self, const struct formula_input *input, struct da
                         struct formula_value *out)
 {
 	struct formula_probe *p = self;
-	struct gap_search s = { p->row->ref, p->payee->ref, days, p->row->days.end_day,
+	struct gap_search s = { p->row->ref,
+		                { p->payee->ref, p->first_day },
+		                days,
+		                p->row->days.end_day,
 		                .arena = p->payee->arena };
 	struct target_gap gap = { 0 };
 	struct str_list scopes;
@@ -177,10 +203,11 @@ static bool read_target(void *self, const struct formula_input *input, struct da
 
 /* A missing target can only raise the sum. Pay is taken not to depend on the sum only if the
  * formula pays nothing for the sum and for several larger ones, as a missed bonus does. */
-struct target_gap formula_gap(struct formula_payee *payee, const struct formula_window *row)
+struct target_gap formula_gap(struct formula_payee *payee, const struct formula_window *row,
+                              int32_t first_day)
 {
 	static const int64_t multiples[] = { 1, 2, 4, 12, 1000 };
-	struct formula_probe probe = { payee, .row = row };
+	struct formula_probe probe = { payee, row, .first_day = first_day };
 	struct formula_options options = {
 		.dated_end_day = payee->dated_end_day,
 		.zero_target_unreachable = component_has_unreachable_targets(row->component),

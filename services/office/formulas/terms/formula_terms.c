@@ -27,6 +27,7 @@ struct terms_check {
 	struct id_map own_sales;
 	struct arena *arena;
 	struct formula_issues *issues;
+	int32_t first_target_day;
 	/* The remaining members describe the statement that is being checked. */
 	struct formula_payee *payee;
 	const char *label;
@@ -249,7 +250,7 @@ static void check_target_gaps(struct terms_check *k, struct formula_window *w,
 		struct target_gap gap = { 0 };
 
 		if (formula_reads(row->formula, FORMULA_TARGET))
-			gap = formula_gap(k->payee, row);
+			gap = formula_gap(k->payee, row, k->first_target_day);
 		if (!gap.measure.ptr)
 			continue;
 		add_issue(k, CLOSE_MISSING_TARGET, "partial", c->component_id, 0,
@@ -551,7 +552,9 @@ static struct rc find_payees(struct terms_check *k)
 	const struct formula_request *r = &k->request->inputs;
 	struct record_reader reader = { { r->reader, .orders = k->request->orders }, r->workers };
 	int32_t since_day = months_after(r->months.first_day, -COMPARED_HISTORY_MONTHS);
+	struct query q = query_on(r->reader, k->arena);
 
+	TRY(first_target_day(&reader, &q, r->reference, &k->first_target_day));
 	FOR_EACH (const struct str, payee_id, r->payees)
 		for (struct day_span rest = { since_day, r->months.end_day };
 		     rest.first_day < rest.end_day;) {

@@ -80,7 +80,8 @@ static void check_window(struct closing *c, struct str payee_id, const struct to
 	quota = quota_for(ref, payee_id, component, first_day);
 	quota_follow_repricing(&quota, totals);
 	if (depends_on_target(c, window, component))
-		gap = quota_gap(&quota, &current, plan, component, arena);
+		gap = quota_gap(&quota, (struct needed_targets){ &current, c->first_target_day },
+		                plan, component, arena);
 	if (!gap.measure.ptr && has_no_month) {
 		if (first_day == c->first_day && window_before(window, end, arena).total_minor > 0)
 			ADD_ISSUE(
@@ -373,7 +374,11 @@ static struct rc check_restarts(struct closing *c)
 struct rc closing_check_plan_inputs(struct closing *c)
 {
 	struct totals_check k = { c, OK };
+	struct record_reader records = closing_records(c);
+	struct reference current = close_preview_reference(&c->preview);
+	struct query q = query_on(c->session->reader, c->session->memory);
 
+	TRY(first_target_day(&records, &q, &current, &c->first_target_day));
 	preview_each_entity(c->preview.workers, &commissions_worker, check_totals, &k);
 	closing_check_scores(c);
 	TRY(k.rc);

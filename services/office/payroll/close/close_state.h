@@ -57,6 +57,7 @@ struct closing {
 	struct id_map late_windows;   /* A late order pays these, as "<closed month>:<payee>". */
 	struct id_map margin_scopes;  /* Formulas read the margin of these scopes. */
 	bool has_orders, lacks_contracts;
+	int32_t first_target_day; /* See first_target_day(). */
 	int64_t written_off_minor;
 	int64_t lost_sales_minor;    /* The value of the orders that may have been reversed. */
 	struct str damage;           /* If present, it describes damage in Kafka or Redis. */
