@@ -47,11 +47,6 @@ static int64_t waiting_amount(const struct item_search *search, const struct ord
 	return order_convert(order, held->amount_minor);
 }
 
-struct waiting_search {
-	struct item_search *search;
-	struct cash_rules rules;
-};
-
 static void add_held(struct item_search *search, const struct order *order, const struct held *held)
 {
 	struct arena *arena = search->session->memory;
@@ -74,7 +69,7 @@ static void add_held(struct item_search *search, const struct order *order, cons
 
 static void add_waiting(void *self, const struct order *order)
 {
-	const struct waiting_search *waiting = self;
+	struct unmatched_transfers *waiting = self;
 	struct item_search *search = waiting->search;
 
 	FOR_EACH (const struct held, held, order->internal.held) {
@@ -83,7 +78,7 @@ static void add_waiting(void *self, const struct order *order)
 			continue;
 		if (!order->has_created_ms && event_is_transfer(held))
 			unmatched_transfer_add(
-				search, waiting->rules, order->order_id, held,
+				waiting, order->order_id, held,
 				waiting_event_message(order, held, search->session->memory));
 		else
 			add_held(search, order, held);
@@ -93,11 +88,13 @@ static void add_waiting(void *self, const struct order *order)
 static struct rc find(struct item_search *search)
 {
 	struct session *session = search->session;
-	struct waiting_search waiting = { search, cash_rules_of(&search->snapshot->reference) };
+	struct unmatched_transfers waiting = { search, .rules = cash_rules_of(
+							       &search->snapshot->reference) };
 
 	TRY(indexed_orders_each(session, STR("uncosted:orders"), INT32_MAX, add_uncosted, search));
 	TRY(indexed_orders_each(session, STR("unrated:orders"), INT32_MAX, add_unrated, search));
-	return waiting_orders_each(session, add_waiting, &waiting);
+	TRY(waiting_orders_each(session, add_waiting, &waiting));
+	return unmatched_transfers_report(&waiting);
 }
 
 const struct item_provider incomplete_items = { .find = find };

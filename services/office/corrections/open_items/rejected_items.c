@@ -154,7 +154,7 @@ struct topic_scan {
 	const char *type_prefix; /* Only the events whose type begins with this can affect pay. */
 	struct id_map groups;
 	struct id_map expired; /* The items are struct expired_cash. */
-	struct cash_rules rules;
+	struct unmatched_transfers unmatched;
 };
 
 /* ---- transfers whose order never arrived ---- */
@@ -244,7 +244,7 @@ static struct rc add_expired(struct topic_scan *scan, const struct dlq_record *r
 		return OK;
 	*is_handled = !order.has_created_ms;
 	if (*is_handled && !order_voids_transfer(&order, &event))
-		unmatched_transfer_add(scan->search, scan->rules, order_id, &event,
+		unmatched_transfer_add(&scan->unmatched, order_id, &event,
 		                       message_printf(session->memory,
 		                                      "%.*s of %.*s was refused: %.*s, %s",
 		                                      STR_ARG(event.type), STR_ARG(order_id),
@@ -348,6 +348,7 @@ static struct rc scan_topic(struct item_search *search, const struct fleet *cons
 {
 	struct topic_scan scan = {
 		.search = search,
+		.unmatched.search = search,
 		.consumer_group = consumer_group,
 		.type_prefix = type_prefix,
 		.groups = ID_MAP(struct rejection_group, search->session->memory),
@@ -358,14 +359,14 @@ static struct rc scan_topic(struct item_search *search, const struct fleet *cons
 
 	TRY(dlq_read(&dlq, &all, true));
 	if (dlq_choose(&dlq, has_expired)) {
-		scan.rules = cash_rules_of(&search->snapshot->reference);
+		scan.unmatched.rules = cash_rules_of(&search->snapshot->reference);
 		TRY(dlq_visit_all(&dlq, note_expired, &scan));
 	}
 	dlq_choose(&dlq, is_open);
 	TRY(dlq_mark_chosen(&dlq, true));
 	TRY(dlq_visit_all(&dlq, add_rejection, &scan));
 	add_items(&scan, &dlq);
-	return OK;
+	return unmatched_transfers_report(&scan.unmatched);
 }
 
 static struct rc find(struct item_search *search)
