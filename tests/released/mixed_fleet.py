@@ -181,6 +181,14 @@ def truncated_log_is_not_needed(site: Site, backup: list[tuple[str, str]]) -> No
     must(business_keys(site.place) == expected, "a conversion without the log changed keys")
 
 
+def waiting_names_a_forgotten_process(site: Site) -> None:
+    with site.fleet(site.released) as fleet:
+        must_halt(fleet.named("orders")[0])
+        ctl.send(site.place, [ctl.created("late", "nobody", 100)], wait=False)
+        done = tallyctl(site.place, "lag", "--wait", "--timeout", "3600", check=False)
+        must(done.returncode == REFUSED and "is too old for partition" in done.stderr, f"{done}")
+
+
 def test() -> None:
     must(len(sys.argv) == 2, "usage: mixed_fleet.py REVISION")
     released = Path(os.environ.get("TALLY_TEST_OLD_BIN") or against.build(sys.argv[1]))
@@ -193,6 +201,7 @@ def test() -> None:
         restore_backup(site, backup)
         roll_back_and_convert(site, "after a restore of Redis")
         truncated_log_is_not_needed(site, backup)
+        waiting_names_a_forgotten_process(site)
 
 
 if __name__ == "__main__":

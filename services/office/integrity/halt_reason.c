@@ -62,6 +62,29 @@ struct rc halt_refuse(const struct progress *progress, struct arena *arena)
 	return OK;
 }
 
+static bool has_outdated_owner(const struct progress_row *row)
+{
+	const struct worker *worker = row->fleet->worker;
+	bool is_converted = worker->conversion && row->meta.exists && !row->meta.unconverted;
+	int64_t needed = is_converted ? worker->one_format_since : 0;
+
+	return row->owner && row->owner->logic && row->owner->logic < MAX(needed, row->meta.logic);
+}
+
+struct rc halt_refuse_outdated(const struct progress *progress)
+{
+	FOR_EACH_N (const struct progress_row, row, progress->rows, progress->count)
+		if (has_outdated_owner(row))
+			return rc_fail(
+				RC_REFUSED,
+				"tally-%s %.*s on %.*s is too old for partition %d, which has "
+				"halted: stop that process, or restart it with the current "
+				"release",
+				row->fleet->worker->name, STR_ARG(row->owner->version),
+				STR_ARG(row->owner->host), (int)row->partition);
+	return OK;
+}
+
 struct rc halt_explain_timeout(const struct progress *progress, struct arena *arena)
 {
 	if (rc_ok(halt_refuse(progress, arena)))

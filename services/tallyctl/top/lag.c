@@ -16,6 +16,7 @@
 #include "services/tallyctl/command.h"
 
 #define TIMEOUT_S 60
+#define OWNER_CHECK_MS 10000
 
 static void row_text(const struct progress_row *row, struct arena *arena, struct buf *out)
 {
@@ -112,15 +113,24 @@ static bool advance(struct wave *wave, const struct progress *progress, unsigned
 	return wave->passed >= passes;
 }
 
+struct awaited_row {
+	struct progress_row row;
+	int64_t next_check_ms; /* The owners are checked only if the wait is long. */
+};
+
 static struct rc has_reached(struct session *session, const struct fleet *fleet, void *self,
                              struct arena *arena, bool *done)
 {
-	const struct progress_row *wanted = self;
+	struct awaited_row *wanted = self;
 	struct progress now;
 
 	TRY(progress_look(session, fleet, 1, arena, &now));
-	*done = progress_row_has_reached(&now.rows[wanted->partition], wanted->log_end);
-	return OK;
+	*done = progress_row_has_reached(&now.rows[wanted->row.partition], wanted->row.log_end);
+	if (*done || progress_now_ms() < wanted->next_check_ms)
+		return OK;
+	wanted->next_check_ms = progress_now_ms() + OWNER_CHECK_MS;
+	progress_owners(session, fleet, 1, arena, &now, NULL);
+	return halt_refuse_outdated(&now);
 }
 
 /* While one partition has not reached its end nothing is decided, and a look at all workers costs
@@ -129,11 +139,12 @@ static struct rc wait_for_first(struct session *session, const struct wave *wave
                                 const struct progress *progress, int64_t until_ms)
 {
 	for (unsigned i = 0; i < progress->count; i++) {
-		struct progress_row wanted = progress->rows[i];
+		struct awaited_row wanted = { progress->rows[i],
+			                      progress_now_ms() + OWNER_CHECK_MS };
 
-		wanted.log_end = wave->ends[i];
-		if (!progress_row_has_reached(&progress->rows[i], wanted.log_end))
-			return progress_await(session, wanted.fleet, until_ms, has_reached,
+		wanted.row.log_end = wave->ends[i];
+		if (!progress_row_has_reached(&progress->rows[i], wave->ends[i]))
+			return progress_await(session, wanted.row.fleet, until_ms, has_reached,
 			                      &wanted);
 	}
 	return OK;
