@@ -61,6 +61,12 @@ static void v8_keep_visit_scopes(const struct customer_context *ctx, struct str 
 {
 }
 
+/* Only a published `assign` deadline reveals a lead that its queue cannot assign. */
+static void v8_check_queue(const struct customer_context *ctx, struct prospect_lead *lead,
+                           struct str rota_id)
+{
+}
+
 /* A version's new owner is always a reassignment. */
 static bool v8_retract_assignment(const struct customer_context *ctx, struct prospect_lead *lead,
                                   struct str payee_id, int64_t time_ms)
@@ -394,6 +400,7 @@ static bool v1_is_overruled(const struct customer_context *ctx,
 	.move_visits = v8_move_visits, \
 	.follow_lead = v8_follow_lead, \
 	.retract_assignment = v8_retract_assignment, \
+	.check_queue = v8_check_queue, \
 	.keep_pin = v8_keep_pin, \
 	.keep_visit_scopes = v8_keep_visit_scopes, \
 	.keep_counted_time = v8_keep_lead, \

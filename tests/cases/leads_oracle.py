@@ -28,6 +28,7 @@ class Firm(Company):
         self.deadlines = settings["deadlines"]      # step -> {"minutes": n} or {"days": n}
         self.calendar = settings["calendar"]        # weekdays, from, to, hours, exceptions
         self.routing = settings["routing"]          # [{rota_id, channel_id?}]
+        self.rotas = settings["rotas"]              # rota_id -> [payee_id]
         self.protection = settings["protection"]    # category -> days, extension_days, own_days
         self.regions = settings["regions"]          # partner_id -> [region_id]
         self.leaves = settings["leaves"]            # when p6 does
@@ -98,6 +99,14 @@ class Clocks:
         if step in self.customer.firm.deadlines:
             self.running[step] = [self.customer.firm.after(self.customer.now, step, percent)
                                   for percent in (80, 100)]
+
+    def raise_alert(self, step: str) -> None:
+        """The alert is critical from now on. A running deadline needs no warning any more."""
+        if step in self.running:
+            self.running[step] = self.running[step][-1:]
+        if self.levels.get(step) != "critical":
+            self.levels[step] = "critical"
+            self.signal(step, "critical")
 
     def met(self, step: str) -> None:
         instants = self.running.pop(step, None)
@@ -323,6 +332,9 @@ class Customer:
                      if all(lead.get(name) == row[name] for name in row if name != "rota_id")),
                     None)
         if rota:
+            candidates = set(self.firm.rotas.get(rota, ())) - set(lead["had"])
+            if not any(self.firm.in_force(payee, self.now) for payee in candidates):
+                lead["clocks"].raise_alert("assign")
             lead.update(number=lead["number"] + 1, rota_id=rota)
             self.told.entries.append(("turn", {
                 "rota_id": rota, "lead_id": lead["id"], "number": lead["number"],

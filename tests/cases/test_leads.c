@@ -575,6 +575,10 @@ static void after_64_owners_a_lead_asks_no_more(void **state)
 		             arena_printf(&texts,
 		                          "{\"payee_id\":\"p-%u\",\"team_id\":\"t\",\"level\":1}",
 		                          i));
+	record_given(stage, &texts, "person.defined",
+	             STR("{\"payee_id\":\"spare\",\"team_id\":\"t\",\"level\":1}"));
+	record_given(stage, &texts, "rota.defined",
+	             STR("{\"rota_id\":\"web\",\"members\":[\"spare\"]}"));
 	stage_publish(stage);
 	send("lead.created", L ",\"channel_id\":\"web\"");
 	for (unsigned i = 0; i < LIMIT_LEAD_OWNERS; i++) {
@@ -590,6 +594,7 @@ static void after_64_owners_a_lead_asks_no_more(void **state)
 		if (str_eq(message_header(m, STR("tw-entry"))->value, STR("turn")))
 			turns += count_text(m->value, "\"rota_id\"");
 	assert_int_equal(turns, LIMIT_LEAD_OWNERS);
+	assert_true(says("\"step\":\"assign\",\"level\":\"critical\""));
 	assert_true(says(L ",\"state\":\"open\""));
 	assert_int_equal(refused_for("none"), 0);
 }

@@ -32,7 +32,8 @@ def some_firm() -> Firm:
                  "follow": {"days": random.choice((3, 15))}, "reply": {"minutes": 487},
                  "resolve": {"days": 11}}
     return Firm({
-        "deadlines": {step: length for step, length in deadlines.items() if random.random() < 0.9},
+        "deadlines": {step: length for step, length in deadlines.items()
+                      if random.random() < (0.5 if step == "assign" else 0.9)},
         "calendar": {"weekdays": random.choice(([1, 2, 3, 4, 5], [1, 2, 3, 4, 5, 6], [2, 7])),
                      "from": random.choice((540, 600)), "to": random.choice((1020, 1440)),
                      "exceptions": holidays,
@@ -41,6 +42,8 @@ def some_firm() -> Firm:
         "routing": random.choice(([], [{"rota_id": "all"}],
                                   [{"rota_id": "shop", "channel_id": "shop"},
                                    {"rota_id": "spring", "campaign_id": "spring"}])),
+        "rotas": {rota_id: random.choice((STAFF, ["p4", "p6"], ["p6"], random.sample(STAFF, 2)))
+                  for rota_id in ("all", "shop", "spring") if random.random() < 0.85},
         "protection": {"office": (random.choice((1, 20)), random.choice((0, 5)),
                                   random.choice((1, 60)))},
         "regions": {"A": ["north", "east"]},
@@ -53,6 +56,7 @@ def givens(firm: Firm) -> list[str]:
     records = [("calendar", "all", calendar),
                ("person", "p6", {"team_id": "t0", "level": 1, "valid_to": text(firm.leaves)}),
                *(("deadline", step, length) for step, length in firm.deadlines.items()),
+               *(("rota", name, {"members": members}) for name, members in firm.rotas.items()),
                *(("partner", name, {"region_ids": ids}) for name, ids in firm.regions.items()),
                *(("protection", name, dict(zip(("days", "extension_days", "own_days"), days)))
                  for name, days in firm.protection.items())]

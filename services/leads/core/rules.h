@@ -39,6 +39,8 @@ struct rules {
 	bool (*reopens_leads)(const struct event *);
 	void (*omit_worked)(struct prospect_lead *);
 	void (*omit_only_owner)(struct prospect_lead *);
+	void (*check_queue)(const struct customer_context *, struct prospect_lead *,
+	                    struct str rota_id);
 	bool (*can_reopen)(const struct customer_context *, const struct prospect_lead *);
 	void (*remember_closure)(struct prospect_lead *, int64_t time_ms);
 	void (*count_late_assignment)(const struct customer_context *, struct prospect_lead *,
@@ -139,6 +141,7 @@ static inline void visits_move_later(const struct customer_context *ctx, struct 
 	.reopens_leads = event_reopens_leads, \
 	.omit_worked = assignment_omit_worked, \
 	.omit_only_owner = assignment_omit_only_owner, \
+	.check_queue = assignment_check_queue, \
 	.can_reopen = lead_can_reopen, \
 	.remember_closure = lead_remember_closure, \
 	.count_late_assignment = assignment_count_late, \

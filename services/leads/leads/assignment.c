@@ -64,13 +64,36 @@ static struct str queue_of(const struct customer_context *ctx, const struct pros
 	return assignment_queue(ctx, &scope, false);
 }
 
+/* A queue sends no reply if it cannot choose a member, so this repeats the queue's own test. */
+static bool has_eligible_member(const struct customer_context *ctx,
+                                const struct prospect_lead *lead, struct str rota_id)
+{
+	const struct rota_defined *rota = reference_rota(ctx->ref, rota_id, ctx->now_ms);
+
+	for (uint32_t i = 0; rota && i < rota->members.count; i++)
+		if (!str_list_has(&lead->internal.had, rota->members.items[i]) &&
+		    reference_person(ctx->ref, rota->members.items[i], ctx->now_ms))
+			return true;
+	return false;
+}
+
+void assignment_check_queue(const struct customer_context *ctx, struct prospect_lead *lead,
+                            struct str rota_id)
+{
+	if (lead->internal.had.count >= LIMIT_LEAD_OWNERS ||
+	    !has_eligible_member(ctx, lead, rota_id))
+		deadline_raise_alert(ctx, lead_subject(lead), STEP_ASSIGN);
+}
+
 /* Asks the lead's queue for an owner, unless the lead has had LIMIT_LEAD_OWNERS owners. */
 static void request_owner(const struct customer_context *ctx, struct prospect_lead *lead)
 {
 	struct str rota_id = queue_of(ctx, lead);
 
-	if (!rota_id.ptr || lead->internal.has_historical_ms ||
-	    lead->internal.had.count >= LIMIT_LEAD_OWNERS)
+	if (!rota_id.ptr || lead->internal.has_historical_ms)
+		return;
+	rules_of(ctx->ref)->check_queue(ctx, lead, rota_id);
+	if (lead->internal.had.count >= LIMIT_LEAD_OWNERS)
 		return;
 	lead->internal.rota_id = prospect_keep(ctx, rota_id);
 	lead->internal.has_number = true;

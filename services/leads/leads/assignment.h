@@ -16,6 +16,9 @@ struct str assignment_queue(const struct customer_context *, const struct prospe
                             bool for_visit);
 /* Adds the customer, time and cause to the request, and sends it to its queue. */
 void assignment_request(const struct customer_context *, struct turn);
+/* Raises the alert of the `assign` step if the queue cannot give the lead an owner. */
+void assignment_check_queue(const struct customer_context *, struct prospect_lead *,
+                            struct str rota_id);
 
 /* Makes a historical lead an ordinary one, if the event happened after the lead was loaded. */
 void lead_resume(const struct customer_context *, struct prospect_lead *);

@@ -97,6 +97,22 @@ void deadline_start(const struct customer_context *ctx, struct subject subject, 
 	deadline->due_ms = countdown.due_ms;
 }
 
+void deadline_raise_alert(const struct customer_context *ctx, struct subject subject,
+                          enum step step)
+{
+	struct prospect_deadline *deadline = find(subject, step);
+
+	if (!deadline)
+		deadline = VIEW_PUSH(ctx->view, 0, deadlines_of(subject));
+	if (str_eq(deadline->level, STR("critical")))
+		return;
+	deadline->step = steps[step];
+	deadline->level = STR("critical");
+	deadline->has_warning_ms = false;
+	deadline->warning_ms = 0;
+	signal_level(ctx, subject, deadline->step, deadline->level);
+}
+
 void deadline_end(const struct customer_context *ctx, struct subject subject,
                   struct prospect_deadline *deadline)
 {

@@ -25,6 +25,9 @@ struct subject complaint_subject(struct prospect_complaint *);
 struct prospect_scope subject_scope(const struct customer_context *, struct subject, int64_t at_ms);
 
 void deadline_start(const struct customer_context *, struct subject, enum step);
+/* Makes the step's alert critical now, even if the step has no deadline. A running clock continues,
+ * and still decides whether the step counts as met or missed. */
+void deadline_raise_alert(const struct customer_context *, struct subject, enum step);
 /* Completes the step. It counts as met if its clock was still running. */
 void deadline_met(const struct customer_context *, struct subject, enum step);
 /* Cancels the deadline and its alert, without counting it as met or missed. */
