@@ -31,6 +31,7 @@
 #include "services/orders/model/rules.h"
 #include "services/orders/outputs/balances.h"
 #include "services/orders/outputs/breach.h"
+#include "services/orders/outputs/customers.h"
 #include "services/orders/outputs/deadlines.h"
 #include "services/orders/outputs/debt.h"
 #include "services/orders/outputs/figures.h"
@@ -84,6 +85,11 @@ static bool v10_can_change_currency(const struct order *order)
 static bool v10_awaits_currency(const struct order *order, const struct held *fact)
 {
 	return false;
+}
+
+static bool v10_checks_registrations(const struct folding *f)
+{
+	return reference_counts_customers(f->ref);
 }
 
 /* Only a company's own funnel counts the orders of leads. */
@@ -598,6 +604,7 @@ static struct verdict v2_skip_recalculation(const struct event *event, struct ar
 	.tracks_orphaned_refunds = false, \
 	.awaits_currency = v10_awaits_currency, \
 	.expire = waiting_cause_of_transfer, \
+	.checks_registrations = v10_checks_registrations, \
 	.may_change_lead_counts = v10_may_change_lead_counts, \
 	.settle_lead_counts = v10_settle_lead_counts, \
 	.send_credit = v10_send_credit, \

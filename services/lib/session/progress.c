@@ -203,9 +203,14 @@ static bool is_of_first_release(const struct fleet *fleet)
 	                      str_from_c(fleet->worker->name)) >= 0;
 }
 
+/* tally-orders reports the sales of partners even if the company does not run tally-leads. A sale
+ * has no effect without a deal registration, which would count as input itself. */
 static void note_event(void *found, const struct message *message)
 {
-	if (!message_header(message, STR("tw-control")))
+	const struct header *entry = message_header(message, STR("tw-entry"));
+
+	if (!message_header(message, STR("tw-control")) &&
+	    !(entry && str_eq(entry->value, STR("sale"))))
 		*(bool *)found = true;
 }
 

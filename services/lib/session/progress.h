@@ -57,7 +57,7 @@ int64_t progress_row_lag(const struct progress_row *);
 /*
  * Need nobody wait for this worker? Whoever came from 0.1.0 may run only the workers that it had:
  * the others are missed by nobody as long as they never ran and their input has nothing but
- * tallyctl's own records.
+ * tallyctl's own records and `sale` entries.
  */
 struct rc progress_is_unused(struct session *, const struct fleet *, bool *out);
 /* Also accepts a tally-alerts that has never run but has input, because other workers always send

@@ -108,6 +108,7 @@ struct rules {
 	void (*change_watched)(const struct folding *, const struct order *before,
 	                       const struct held *cause);
 	bool (*counts_customers)(const struct reference *);
+	bool (*checks_registrations)(const struct folding *);
 	order_update *settle_lead_counts;
 	bool (*may_change_lead_counts)(const struct folding *);
 	bool (*measures_lift)(const struct reference *);
@@ -201,6 +202,7 @@ static inline bool checks_every_retry_time(const struct reference *ref, struct s
 	.fact_history = fact_history_of, \
 	.change_watched = ledger_change_watched, \
 	.counts_customers = reference_counts_customers, \
+	.checks_registrations = customers_check_registrations, \
 	.settle_lead_counts = lead_counts_settle, \
 	.may_change_lead_counts = lead_counts_may_change, \
 	.measures_lift = reference_measures_lift, \

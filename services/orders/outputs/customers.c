@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/orders/outputs/customers.h"
 
+#include "common/reference/published_ids.h"
+#include "services/orders/model/rules.h"
 #include "services/shared/fold.h"
 
 /* Neither waits for a logic version of tally-leads: an installation may do without that worker. */
@@ -117,6 +119,24 @@ static void change_purchase(const struct folding *f, const struct order *before,
 
 /* ---- claims ------------------------------------------------------------------ */
 
+static bool has_protection_record(const struct folding *f)
+{
+	struct str category;
+
+	for (unsigned i = 0; reference_id_at(f->ref, &protection_defined_type, i, &category); i++)
+		if (reference_protection(f->ref, category, f->now_ms))
+			return true;
+	return false;
+}
+
+/* This worker cannot see registrations. Most companies have none, so a direct order is reported
+ * only if the reference data shows a use for the check. */
+bool customers_check_registrations(const struct folding *f)
+{
+	return f->order->partner_id.len || reference_counts_customers(f->ref) ||
+	       has_protection_record(f);
+}
+
 static bool same_sale(const struct order *a, const struct order *b)
 {
 	return str_eq(a->customer_key, b->customer_key) && str_eq(a->partner_id, b->partner_id) &&
@@ -139,7 +159,7 @@ void customers_send_change(const struct folding *f, const struct order *before,
                            const struct held *cause)
 {
 	change_purchase(f, before, cause);
-	if (reference_counts_customers(f->ref) && !same_sale(before, f->order) &&
-	    f->order->customer_key.ptr)
+	if (f->order->customer_key.ptr && !same_sale(before, f->order) &&
+	    f->rules->checks_registrations(f))
 		send_sale(f, cause);
 }

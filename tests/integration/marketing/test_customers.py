@@ -55,6 +55,19 @@ def alerts(place: Place) -> set[str]:
         return {key.removeprefix(prefix).partition("/20")[0] for key in redis.keys(f"{prefix}*")}
 
 
+def must_fire(place: Place, *keys: str) -> None:
+    with Redis(place.redis_url) as redis:
+        firing = redis.command("ZRANGE", f"{place.redis_prefix}alerts:firing", 0, -1)
+    must(set(firing) == set(keys), f"{firing} fire instead of {keys}")
+
+
+def send_lead_event(place: Place, kind: str, **data: str) -> None:
+    event = {**CLAIM, "id": kind, "type": kind,
+             "data": {"customer_key": "c-2", "lead_id": "l-1", **data}}
+    ctl.send_odd(place, json.dumps(event), key="c-2", topic="leads")
+    ctl.settle(place)
+
+
 def must_refuse(place: Place, status: int, said: str, *words: str) -> None:
     done = tallyctl(place, "recalculate", "--customers", *words, check=False)
     must(done.returncode == status and said in done.stderr, f"{done}")
@@ -102,7 +115,35 @@ def must_follow_later_orders(place: Place) -> None:
     tallyctl(place, "verify")
 
 
+# contract: customers.checked, leads.exhausted
+def must_alert_with_default_settings() -> None:
+    with Stage("default-alerts") as stage:
+        place = ctl.prepare(stage)
+        needed, leads = Fleet(place, stage.logs), Fleet(place, stage.logs)
+        needed.members = [one for one in needed.members if one.name != "leads"]
+        leads.members = [one for one in leads.members if one.name == "leads"]
+        with needed:
+            ctl.send(place, bought("o-1", "c-1", partner_id="d-2"))
+            ctl.settle(place)
+            tallyctl(place, "period", "close", ctl.DAY[:7], "--timeout", "30")
+            stage.say("a partner's order does not make tally-leads necessary")
+            with leads:
+                queue = [{"kind": "rota", "rota_id": "sales", "members": ["p-1"]},
+                         {"kind": "routing", "routing_id": "all", "rows": [{"rota_id": "sales"}]}]
+                tallyctl(place, "publish", str(ctl.write(stage, "queue.json", queue)), "--wait")
+                send_lead_event(place, "lead.created", channel_id="web")
+                send_lead_event(place, "lead.returned", reason="busy")
+                ctl.send_odd(place, json.dumps(CLAIM), key="c-1", topic="leads")
+                ctl.send(place, bought("o-2", "c-1", partner_id="d-2")
+                         + bought("o-3", "c-1", partner_id="d-1"))
+                must_fire(place, "order_conflict/o-2", "lead_sla/l-1/assign")
+                must(customers(place) == (0, 0), f"purchases are counted: {customers(place)}")
+                send_lead_event(place, "lead.assigned", payee_id="p-1")
+                must_fire(place, "order_conflict/o-2")
+
+
 def test() -> None:
+    must_alert_with_default_settings()
     with Stage("customers") as stage:
         place = ctl.prepare(stage)
         make_older(place, version=3)
