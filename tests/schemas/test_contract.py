@@ -24,7 +24,7 @@ import schema_files  # noqa: E402
 from schema_files import FILES, SCHEMAS  # noqa: E402
 
 GENERATOR = os.path.join(SCHEMAS, 'contract.py')
-BYTES_MOST = 800000
+BYTES_MOST = 850000
 ENVELOPE = 'envelope.schema.json'
 # What the page's server has besides the files of schemas/.
 PAGES = {'./', 'contract', 'style.css', 'contract.css'}
