@@ -56,6 +56,8 @@ def check_ignored_fields(stage: Stage, place: Place, fleet: Fleet, port: int) ->
     fleet.settle()
     expect_reported(place, port, {"tax_amount": 6, "customer_key": 6})
     (own,) = (item for item in items(place) if "field customer_key" in item["message"])
+    must("the similar name customerKey" in own["message"] and ", for o-" in own["message"],
+         f"{own}")
     tallyctl(place, "items", "accept", own["item_id"], "--reason", "It is our own field.")
     ctl.publish_person(stage, place, "p-2")  # This makes the worker read the decision at once.
     with Redis(place.redis_url) as redis:

@@ -4,9 +4,13 @@
 #include "common/base/message_text.h"
 #include "common/runtime/ignored_fields.h"
 #include "services/lib/query/shards.h"
+#include "services/office/corrections/open_items/misspelling.h"
 #include "services/office/pay/used_fields.h"
 #include "services/shared/area.h"
 #include "services/shared/fold.h"
+
+/* Finding a misspelling reads Kafka, so only this many items name theirs. */
+#define MAX_NAMED_MISSPELLINGS 8
 
 static void add_document(const struct ignored_fields *document, struct id_map *totals)
 {
@@ -147,8 +151,34 @@ static struct str area_message(const struct ignored_fields_entry *sum, struct st
 		STR_ARG(examples));
 }
 
+static struct str misspelled_message(struct session *session,
+                                     const struct ignored_fields_entry *sum, struct str latest,
+                                     unsigned *lookups)
+{
+	struct misspelling found = { 0 };
+
+	if ((*lookups)++ < MAX_NAMED_MISSPELLINGS)
+		found = misspelling_find(session, sum);
+	if (found.name.ptr)
+		return message_printf(
+			session->memory,
+			"Events from source %.*s lack the field %.*s, but have the similar name "
+			"%.*s, which was ignored (events: %lld, latest: %.*s, for %.*s). If the "
+			"field should apply, have the sender correct the name and amend the "
+			"affected records. Then accept this item.",
+			STR_ARG(sum->source), STR_ARG(sum->field), STR_ARG(found.name),
+			(long long)sum->events, STR_ARG(latest), STR_ARG(found.subject));
+	return message_printf(
+		session->memory,
+		"Events from source %.*s lack the field %.*s, but have a similar name that "
+		"was ignored (events: %lld, latest: %.*s). If the field should apply, have "
+		"the sender correct the name and amend the affected records. Then accept "
+		"this item.",
+		STR_ARG(sum->source), STR_ARG(sum->field), (long long)sum->events, STR_ARG(latest));
+}
+
 static void add_item(struct item_search *search, const struct ignored_total *total,
-                     bool affects_pay)
+                     bool affects_pay, unsigned *lookups)
 {
 	struct arena *arena = search->session->memory;
 	const struct ignored_fields_entry open =
@@ -161,7 +191,8 @@ static void add_item(struct item_search *search, const struct ignored_total *tot
 		                  .subject = sum->source,
 		                  .only_informs = !affects_pay };
 
-	if (!sum->events)
+	if (!sum->events ||
+	    open_item_settlement(search->snapshot, IGNORED_FIELD_ITEM, total->key, arena))
 		return;
 	if (str_eq_c(sum->needs, AREA_NEEDS))
 		item.message = area_message(sum, latest, arena);
@@ -174,14 +205,7 @@ static void add_item(struct item_search *search, const struct ignored_total *tot
 			STR_ARG(sum->field), STR_ARG(sum->source), STR_ARG(sum->needs),
 			(long long)sum->events, STR_ARG(latest));
 	else if (sum->misspelled)
-		item.message = message_printf(
-			arena,
-			"Events from source %.*s lack the field %.*s, but have a similar name that "
-			"was ignored (events: %lld, latest: %.*s). If the field should apply, have "
-			"the sender correct the name and amend the affected records. Then accept "
-			"this item.",
-			STR_ARG(sum->source), STR_ARG(sum->field), (long long)sum->events,
-			STR_ARG(latest));
+		item.message = misspelled_message(search->session, sum, latest, lookups);
 	else
 		item.message = message_printf(
 			arena,
@@ -198,6 +222,7 @@ static struct rc find(struct item_search *search)
 	const struct reference *ref = &search->snapshot->reference;
 	struct query q = session_query(search->session);
 	struct id_map totals = ID_MAP(struct ignored_total, q.arena), of_paid_events = totals;
+	unsigned lookups = 0;
 
 	TRY(add_workers(search->session, add_document, &totals));
 	for (unsigned i = 0; totals.count && workers[i]; i++)
@@ -206,7 +231,8 @@ static struct rc find(struct item_search *search)
 	FOR_EACH_IN_MAP (const struct ignored_total, total, totals)
 		add_item(search, total,
 		         id_map_find(&of_paid_events, total->key) &&
-		                 field_can_affect_pay(ref, total->sum.field, q.arena));
+		                 field_can_affect_pay(ref, total->sum.field, q.arena),
+		         &lookups);
 	return OK;
 }
 
