@@ -597,6 +597,8 @@ static struct verdict v2_skip_recalculation(const struct event *event, struct ar
 	.steps[STEP_SUBSCRIPTION].check = v10_check_milestone, \
 	.steps[STEP_CONTRACT].check = v10_check_milestone, \
 	.steps[STEP_MORTGAGE].check = v10_check_milestone, \
+	.tracks_ties = false, \
+	.ignores_repeated_creation = false, \
 	.settle_signed_limit = do_nothing, \
 	.may_limit_signed = v10_may_limit_signed, \
 	.can_change_currency = v10_can_change_currency, \

@@ -79,15 +79,21 @@ static const char *new_name(struct plan *plan, const char *prefix)
 	return arena_printf(&texts, "%s%u", prefix, plan->names++).ptr;
 }
 
-static void add_event(struct plan *plan, unsigned order, const char *type, unsigned month,
-                      struct str data)
+static void add_event_at(struct plan *plan, unsigned order, const char *type, int64_t time_ms,
+                         struct str data)
 {
 	assert_true(plan->event_count < EVENTS_MOST);
 	plan->events[plan->event_count++] =
 		(struct event_plan){ order,
 		                     record_event(&texts, type, order_name(order),
-		                                  new_name(plan, "e"), time_in(month), data),
+		                                  new_name(plan, "e"), time_ms, data),
 		                     plan->stream };
+}
+
+static void add_event(struct plan *plan, unsigned order, const char *type, unsigned month,
+                      struct str data)
+{
+	add_event_at(plan, order, type, time_in(month), data);
 }
 
 static struct str amount_text(int64_t amount)
@@ -171,10 +177,12 @@ static void plan_errors(struct plan *plan, unsigned o)
 	struct order_plan wrong = { 0 };
 	const char *payment = new_name(plan, "p");
 	struct str paid = amount_text(rng_between(10, 100000));
+	int64_t tied_ms = time_in(1);
 
 	plan->stream = CORRECTED;
 	add_created(plan, o, order_text(plan, rng_between(0, 100000), splits_text(&wrong)));
-	add_event(plan, o, "order.amended", 1, order_text(plan, 77, splits_text(&wrong)));
+	add_event_at(plan, o, "order.amended", tied_ms, order_text(plan, 77, splits_text(&wrong)));
+	add_event_at(plan, o, "order.amended", tied_ms, order_text(plan, 78, splits_text(&wrong)));
 	add_event(plan, o, "order.amended", 2, plan->orders[o].right);
 	add_event(plan, o, "payment.collected", (unsigned)rng_below(MONTHS),
 	          arena_printf(&texts, "\"payment_id\":\"%s\",%.*s", payment, STR_ARG(paid)));

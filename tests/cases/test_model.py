@@ -139,7 +139,8 @@ class Order:
 
     def judge_order(self, event: dict) -> str:
         if self.made:
-            return "order_exists"
+            content = event["type"], event["ms"], json.dumps(event["data"])
+            return "skipped" if content in self.ids.values() else "order_exists"
         if event["data"]["currency"] != "CNY":
             return "currency_unsupported"
         self.created = event["ms"]

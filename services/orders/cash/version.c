@@ -82,28 +82,6 @@ struct verdict version_check_alone(const struct event *event)
 	return APPLY;
 }
 
-static void state_payees(struct order *stated, const struct order_created *sent,
-                         struct arena *arena)
-{
-	stated->splits.count = sent->splits.count;
-	stated->splits.items = arena_alloc(arena, sent->splits.count * sizeof(struct order_split));
-	for (uint32_t i = 0; i < sent->splits.count; i++) {
-		stated->splits.items[i].payee_id = sent->splits.items[i].payee_id;
-		stated->splits.items[i].weight = sent->splits.items[i].weight;
-	}
-	stated->overlays.count = sent->overlays.count;
-	stated->overlays.items =
-		arena_alloc(arena, sent->overlays.count * sizeof(struct order_overlay));
-	for (uint32_t i = 0; i < sent->overlays.count; i++) {
-		const struct order_created_overlay *o = &sent->overlays.items[i];
-
-		stated->overlays.items[i] =
-			(struct order_overlay){ .payee_id = o->payee_id,
-			                        .role = o->role,
-			                        .weight = o->has_weight ? o->weight : 1 };
-	}
-}
-
 /* Keeps the company's currency, which only the exchange records. */
 static struct verdict set_currency(const struct version *v, struct order *draft)
 {
@@ -126,7 +104,8 @@ static struct verdict state_values(struct version *v)
 
 	*stated = *f->order;
 	f->rules->set_price(f, stated, PRICE_OF(sent));
-	state_payees(stated, sent, effects_arena(f->out));
+	state_splits(stated, &sent->splits, effects_arena(f->out));
+	state_overlays(stated, &sent->overlays, effects_arena(f->out));
 	FOR_EACH_N (const struct text_field, t, order_text_fields, TEXT_FIELDS)
 		record_set_text(stated, t->order, record_text_at(sent, t->created));
 	debt_set_pay_by(stated, sent->pay_by_day);

@@ -8,6 +8,7 @@
 #include "services/orders/model/crediting.h"
 #include "services/orders/model/lines.h"
 #include "services/orders/model/rules.h"
+#include "services/orders/model/ties.h"
 #include "services/orders/outputs/debt.h"
 #include "services/orders/outputs/progress.h"
 #include "services/shared/verdict.h"
@@ -203,13 +204,96 @@ void price_adopt_rules(const struct folding *f)
 		f->rules->adopt_credit_rules(f);
 }
 
+void state_splits(struct order *stated, const struct order_created_split_list *sent,
+                  struct arena *arena)
+{
+	stated->splits.count = sent->count;
+	stated->splits.items = arena_alloc(arena, sent->count * sizeof(struct order_split));
+	for (uint32_t i = 0; i < sent->count; i++) {
+		stated->splits.items[i].payee_id = sent->items[i].payee_id;
+		stated->splits.items[i].weight = sent->items[i].weight;
+	}
+}
+
+void state_overlays(struct order *stated, const struct order_created_overlay_list *sent,
+                    struct arena *arena)
+{
+	stated->overlays.count = sent->count;
+	stated->overlays.items = arena_alloc(arena, sent->count * sizeof(struct order_overlay));
+	for (uint32_t i = 0; i < sent->count; i++) {
+		const struct order_created_overlay *o = &sent->items[i];
+
+		stated->overlays.items[i] =
+			(struct order_overlay){ .payee_id = o->payee_id,
+			                        .role = o->role,
+			                        .weight = o->has_weight ? o->weight : 1 };
+	}
+}
+
+/* Returns the order with the amendment's values, even those that a later amendment supersedes. */
+static struct order stated_by(const struct folding *f, const struct order_amended *amended)
+{
+	struct arena *arena = effects_arena(f->out);
+	struct order stated = *f->order;
+
+	FOR_EACH_N (const struct text_field, field, order_text_fields, TEXT_FIELDS)
+		if (record_text_at(amended, field->amended).ptr || is_removed(amended, field->name))
+			record_set_text(&stated, field->order,
+			                record_text_at(amended, field->amended));
+	if (amended->splits.items || is_removed(amended, STR("splits")))
+		state_splits(&stated, &amended->splits, arena);
+	if (amended->overlays.items || is_removed(amended, STR("overlays")))
+		state_overlays(&stated, &amended->overlays, arena);
+	if (amended->has_pay_by_day || is_removed(amended, STR("pay_by"))) {
+		debt_set_pay_by(&stated, amended->pay_by_day);
+		stated.has_pay_by_day = amended->has_pay_by_day;
+	}
+	if (amended->has_deliver_by_day || is_removed(amended, STR("deliver_by"))) {
+		stated.has_deliver_by_day = amended->has_deliver_by_day;
+		stated.deliver_by_day = amended->deliver_by_day;
+	}
+	if (amended->attributes.items)
+		stated.internal.attributes =
+			f->rules->select_attributes(amended->attributes, f->ref, arena);
+	if (amended->has_amount_minor)
+		f->rules->set_price(f, &stated, PRICE_OF(amended));
+	if (amended->has_discount_amount_minor)
+		stated.discount_amount_minor = amended->discount_amount_minor;
+	if (amended->exchange_rate.ptr) /* An invalid rate leaves the order's rate. */
+		f->rules->set_rate(f, &stated, amended->exchange_rate);
+	return stated;
+}
+
+/* Call this before the fields change. */
+static void note_ties(const struct folding *f, const struct order_amended *amended,
+                      const struct held *fact)
+{
+	const struct order_amendment_list *entries = &f->order->internal.amendments;
+	struct order stated;
+	bool is_stated = false;
+
+	for (uint32_t i = 0; i < entries->count; i++) {
+		struct str field = entries->items[i].field;
+
+		if (entries->items[i].time_ms != fact->time_ms)
+			continue;
+		if (!is_stated)
+			stated = stated_by(f, amended);
+		is_stated = true;
+		if (field_is_tied(f, field, &stated, fact->time_ms))
+			tie_add(f, TIED_FIELD, field, fact->time_ms);
+	}
+}
+
 void apply_amended(const struct folding *f, const struct held *fact)
 {
 	const struct order_amended *amended = record_event_data(f, fact, &order_amended_type);
 	struct order *order = f->order;
 	struct str partner_id = order->partner_id;
-	bool names_partner = amend_texts(f, amended, fact);
+	bool names_partner;
 
+	note_ties(f, amended, fact);
+	names_partner = amend_texts(f, amended, fact);
 	f->rules->amend_due_date(f, amended, fact, names_partner);
 	if ((amended->splits.items || is_removed(amended, STR("splits"))) &&
 	    amendment_record(f, STR("splits"), fact))

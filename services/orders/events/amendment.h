@@ -4,6 +4,7 @@
  *
  * Each field of an order has the value of the latest amendment that names it, by
  * time, then id, whenever it arrives. amount, lines, tax and shipping are one field.
+ * Different values with the same time are also an open item (ties.h).
  * Whoever was ever in the order keeps the terms that were frozen then; only a
  * recalculation reads them anew.
  *
@@ -16,6 +17,10 @@
 #include "services/orders/model/record.h"
 
 void splits_replace(const struct folding *, const struct order_split *frozen, uint32_t count);
+/* These give a copy of an order the payees of an event, without their terms, for field_digest(). */
+void state_splits(struct order *stated, const struct order_created_split_list *, struct arena *);
+void state_overlays(struct order *stated, const struct order_created_overlay_list *,
+                    struct arena *);
 /* Adopts the credit rules for exchanges and line taxes, which the superseded rules do not know. */
 void price_adopt_rules(const struct folding *);
 /* These checks need neither the order nor reference data. */

@@ -6,6 +6,7 @@
 #include "services/orders/events/payment.h"
 #include "services/orders/model/corrections.h"
 #include "services/orders/model/rules.h"
+#include "services/orders/model/ties.h"
 #include "services/orders/outputs/customers.h"
 #include "services/orders/outputs/debt.h"
 #include "services/shared/fold.h"
@@ -32,7 +33,8 @@ bool when_created(const struct folding *f, const struct held *fact)
 
 void order_settle(const struct folding *f)
 {
-	if (f->order->internal.version || f->order->internal.cash)
+	if ((f->order->internal.amendments.count && ties_remove_settled(f->order)) ||
+	    f->order->internal.version || f->order->internal.cash)
 		disputes_index(f);
 	if (f->order->credit_note)
 		return;

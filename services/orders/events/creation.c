@@ -21,6 +21,17 @@ bool event_is_credit_note(const struct event *event)
 	return str_eq(event->type, STR("credit_note.issued"));
 }
 
+/* The list of IDs alternates identities and digests of the type, time and data. */
+bool creation_was_applied(const struct order *order, uint64_t content)
+{
+	const struct int_list *ids = &order->internal.ids;
+
+	for (uint32_t i = 1; i < ids->count; i += 2)
+		if ((uint64_t)ids->items[i] == content)
+			return true;
+	return false;
+}
+
 static void keep_created(const struct folding *f, const struct order_created *created,
                          int64_t at_ms)
 {
@@ -62,7 +73,10 @@ struct verdict creation_check(const struct folding *f, const struct event *event
 
 	*draft = (struct order){ .currency = created->currency, .created_ms = event->time_ms };
 	if (f->order->has_created_ms)
-		return REJECT(REASON_ORDER_EXISTS, "/data/order_id");
+		return f->rules->ignores_repeated_creation &&
+		                       creation_was_applied(f->order, event->content)
+		               ? SKIP("the order already has this creation")
+		               : REJECT(REASON_ORDER_EXISTS, "/data/order_id");
 	TRY_VERDICT(f->rules->set_rate(f, draft, created->exchange_rate));
 	TRY_VERDICT(check_payees(&created->splits));
 	TRY_VERDICT(f->rules->check_price(PRICE_OF(created)));

@@ -8,6 +8,7 @@
 #include "common/domain/money.h"
 #include "services/orders/model/lines.h"
 #include "services/orders/model/rules.h"
+#include "services/orders/model/ties.h"
 #include "services/orders/model/timeline.h"
 #include "services/orders/outputs/debt.h"
 #include "services/shared/fold.h"
@@ -62,6 +63,68 @@ static bool sets_date(const struct order_credit *known, const struct order_credi
 	return !known->has_dated_ms && fact->time_ms < known->issued_at_ms;
 }
 
+static struct order_credit_line stored_line(const struct order_credited_line *line)
+{
+	return (struct order_credit_line){ .product_id = line->product_id,
+		                           .amount_minor = line->line_amount_minor,
+		                           .has_tax_amount_minor = line->has_line_tax_amount_minor,
+		                           .tax_amount_minor = line->line_tax_amount_minor,
+		                           .returned_milli = line->returned_quantity_milli };
+}
+
+/* Existing readers of the order know only two kinds. */
+static struct str stored_kind(const struct order_credited *credited)
+{
+	return is_write_off(credited) ? STR("reduction") : credited->kind;
+}
+
+static bool has_amounts(const struct order_credit *known, const struct order_credited *credited)
+{
+	uint64_t difference = 0; /* The sequence of the lines does not matter. */
+
+	FOR_EACH (const struct order_credit_line, line, known->lines)
+		difference += record_digest(&order_credit_line_type, line, 0);
+	FOR_EACH (const struct order_credited_line, sent, credited->lines) {
+		struct order_credit_line line = stored_line(sent);
+
+		difference -= record_digest(&order_credit_line_type, &line, 0);
+	}
+	return !difference && known->amount_minor == credited->amount_minor &&
+	       known->write_off == is_write_off(credited) &&
+	       str_eq(known->kind, stored_kind(credited)) &&
+	       known->has_tax_amount_minor == credited->has_tax_amount_minor &&
+	       known->tax_amount_minor == credited->tax_amount_minor &&
+	       known->has_shipping_amount_minor == credited->has_shipping_amount_minor &&
+	       known->shipping_amount_minor == credited->shipping_amount_minor;
+}
+
+static bool amounts_are_tied(const struct folding *f, const struct order_credit *known,
+                             const struct order_credited *credited, const struct held *fact)
+{
+	return f->rules->tracks_ties && known->time_ms == fact->time_ms &&
+	       !has_amounts(known, credited);
+}
+
+static bool dates_are_tied(const struct folding *f, const struct order_credit *known,
+                           const struct order_credited *credited, const struct held *fact)
+{
+	return f->rules->tracks_ties && credited->has_issued_at_ms && known->has_dated_ms &&
+	       known->dated_ms == fact->time_ms && known->issued_at_ms != credited->issued_at_ms;
+}
+
+/* A version that does not supply the amounts can still set the date or cause a tie. */
+static struct verdict check_superseded(const struct folding *f, const struct order_credit *known,
+                                       const struct order_credited *credited,
+                                       const struct held *fact)
+{
+	if (sets_date(known, credited, fact) || amounts_are_tied(f, known, credited, fact) ||
+	    dates_are_tied(f, known, credited, fact))
+		return APPLY;
+	return SKIP(known->time_ms == fact->time_ms
+	                    ? "a version of this credit with the same time applies"
+	                    : "a later version of this credit applies");
+}
+
 struct verdict check_credited(const struct folding *f, const struct held *fact)
 {
 	const struct order_credited *credited = record_event_data(f, fact, &order_credited_type);
@@ -73,9 +136,7 @@ struct verdict check_credited(const struct folding *f, const struct held *fact)
 		return REJECT(REASON_CURRENCY_MISMATCH, "/data/currency");
 	TRY_VERDICT(check_credited_alone(credited));
 	if (known && !record_event_is_later(fact, known->time_ms, known->event_id))
-		return sets_date(known, credited, fact)
-		               ? APPLY
-		               : SKIP("a later version of this credit applies");
+		return check_superseded(f, known, credited, fact);
 	if (!known && credits->count == LIMIT_ORDER_CREDITS)
 		return REJECT(REASON_ORDER_LIMIT, "/data/credit_id");
 	for (uint32_t i = 0; i < credits->count; i++)
@@ -100,23 +161,20 @@ static void store_amounts(const struct folding *f, struct order_credit *credit,
 {
 	struct order_credit_line_list *lines = &credit->lines;
 
-	/* Existing readers of the order know only two kinds. */
 	credit->has_write_off = credit->write_off = is_write_off(credited);
-	credit->kind = view_keep(f->view, 0, credit->write_off ? STR("reduction") : credited->kind);
+	credit->kind = view_keep(f->view, 0, stored_kind(credited));
 	credit->amount_minor = credited->amount_minor;
 	credit->has_tax_amount_minor = credited->has_tax_amount_minor;
 	credit->tax_amount_minor = credited->tax_amount_minor;
 	credit->has_shipping_amount_minor = credited->has_shipping_amount_minor;
 	credit->shipping_amount_minor = credited->shipping_amount_minor;
 	*lines = (struct order_credit_line_list){ 0 };
-	FOR_EACH (const struct order_credited_line, line, credited->lines)
-		*VIEW_PUSH(f->view, 0, lines) = (struct order_credit_line){
-			.product_id = view_keep(f->view, 0, line->product_id),
-			.amount_minor = line->line_amount_minor,
-			.has_tax_amount_minor = line->has_line_tax_amount_minor,
-			.tax_amount_minor = line->line_tax_amount_minor,
-			.returned_milli = line->returned_quantity_milli,
-		};
+	FOR_EACH (const struct order_credited_line, sent, credited->lines) {
+		struct order_credit_line line = stored_line(sent);
+
+		line.product_id = view_keep(f->view, 0, line.product_id);
+		*VIEW_PUSH(f->view, 0, lines) = line;
+	}
 	sort_stable(lines->items, lines->count, sizeof(*lines->items), compare_lines,
 	            effects_arena(f->out));
 }
@@ -137,6 +195,10 @@ void apply_credited(const struct folding *f, const struct held *fact)
 	struct str id = view_keep(f->view, 0, fact->id);
 
 	f->rules->adopt_credit_rules(f);
+	if (credit && amounts_are_tied(f, credit, credited, fact))
+		tie_add(f, TIED_CREDIT, fact->credit_id, fact->time_ms);
+	if (credit && dates_are_tied(f, credit, credited, fact))
+		tie_add(f, TIED_CREDIT_DATE, fact->credit_id, fact->time_ms);
 	if (!credit) {
 		credit = VIEW_PUSH(f->view, 0, credits);
 		*credit =

@@ -6,6 +6,7 @@
 #include "services/orders/events/payment.h"
 #include "services/orders/model/lines.h"
 #include "services/orders/model/rules.h"
+#include "services/orders/model/ties.h"
 #include "services/orders/outputs/customers.h"
 #include "services/orders/outputs/debt.h"
 
@@ -146,13 +147,22 @@ static struct verdict draft_redated(const struct folding *f, const struct held *
 	return draft_check(draft);
 }
 
+static bool date_is_tied(const struct folding *f, const struct held *fact)
+{
+	const struct order_redated *redated = record_event_data(f, fact, &order_redated_type);
+
+	return field_is_tied(f, STR("ordered_at"),
+	                     &(struct order){ .created_ms = redated->ordered_at_ms },
+	                     fact->time_ms);
+}
+
 struct verdict check_redated(const struct folding *f, const struct held *fact)
 {
 	struct order_split frozen[LIMIT_SPLITS];
 	struct order draft;
 
 	if (amendment_is_superseded(f->order, STR("ordered_at"), fact))
-		return SKIP("redated since");
+		return date_is_tied(f, fact) ? APPLY : SKIP("redated since");
 	return draft_redated(f, fact, &draft, frozen);
 }
 
@@ -162,6 +172,10 @@ void apply_redated(const struct folding *f, const struct held *fact)
 	struct order_split frozen[LIMIT_SPLITS];
 	struct order draft;
 
+	if (date_is_tied(f, fact))
+		tie_add(f, TIED_FIELD, STR("ordered_at"), fact->time_ms);
+	if (amendment_is_superseded(order, STR("ordered_at"), fact))
+		return;
 	draft_redated(f, fact, &draft, frozen); /* check_redated() has accepted this draft. */
 	amendment_record(f, STR("ordered_at"), fact);
 	order->created_ms = draft.created_ms;

@@ -6,6 +6,7 @@
 #include "common/codec/event_format.h"
 #include "services/orders/cash/cash.h"
 #include "services/orders/model/rules.h"
+#include "services/orders/model/ties.h"
 #include "services/shared/fold.h"
 
 /* ---- the values of fields ---------------------------------------------------- */
@@ -195,7 +196,7 @@ void field_note_version(const struct order *order, struct str field, const struc
 {
 	struct order_amendment *last = amendment_last(order, field);
 
-	if (!last)
+	if (!last || amendment_is_tie(last))
 		return;
 	last->has_stated = true;
 	last->stated = field_digest(stated, field);
@@ -235,7 +236,8 @@ void disputes_index(const struct folding *f)
 	disputed |=
 		has_removal && f->rules->tracks_orphaned_refunds && cash_has_orphaned_refund(cash);
 	for (uint32_t i = 0; i < internal->amendments.count; i++)
-		disputed |= correction_is_disputed(f->order, &internal->amendments.items[i]);
+		disputed |= correction_is_disputed(f->order, &internal->amendments.items[i]) ||
+		            tie_is_open(f->order, &internal->amendments.items[i]);
 	for (uint32_t i = 0; cash && i < cash->doubts.count; i++)
 		*(str_eq(cash->doubts.items[i].kind, DOUBT_UNDATED) ? &undated : &disputed) = true;
 	set_listed(f, STR("disputed:orders"), disputed, &internal->has_disputed_day,

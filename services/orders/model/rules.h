@@ -50,6 +50,9 @@ struct rules {
 	unsigned max_idle_events;
 	void (*sign_correction)(const struct folding *, struct order_amendment *,
 	                        const struct held *);
+	/* If true, corrections with one time and different values are an open item (ties.h). */
+	bool tracks_ties;
+	bool ignores_repeated_creation;
 	bool (*record_status)(const struct folding *, struct str field, const struct held *);
 	int64_t earliest_ms;
 	struct verdict (*admit_step)(const struct event *, int64_t earliest_ms);
@@ -161,6 +164,8 @@ static inline bool checks_every_retry_time(const struct reference *ref, struct s
 	.select_step = step_rules_select, \
 	.max_idle_events = 32, \
 	.sign_correction = correction_sign, \
+	.tracks_ties = true, \
+	.ignores_repeated_creation = true, \
 	.record_status = amendment_record, \
 	.earliest_ms = EARLIEST_EVENT_MS, \
 	.admit_step = order_check_envelope, \

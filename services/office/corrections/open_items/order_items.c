@@ -11,6 +11,7 @@
 #include "services/office/corrections/open_items/listed_orders.h"
 #include "services/office/corrections/open_items/open_items.h"
 #include "services/orders/cash/cash.h"
+#include "services/orders/model/ties.h"
 #include "services/shared/fold.h"
 
 static const char *total_name(const struct order_doubt *doubt)
@@ -196,6 +197,59 @@ static void add_conflicts(struct item_search *s, const struct order *order)
 	}
 }
 
+static struct str describe_tie(const struct order *order, const struct order_amendment *tie,
+                               struct arena *arena)
+{
+	if (str_eq(tie->field, TIED_FIELD))
+		return message_printf(
+			arena,
+			"Two corrections of order %.*s have the time %s, but different values for "
+			"%.*s. Send the right value with a later time, or accept this item if the "
+			"order already has it.",
+			STR_ARG(order->order_id), TIMESTAMP_TEXT(tie->time_ms), STR_ARG(tie->id));
+	if (str_eq(tie->field, TIED_CREDIT))
+		return message_printf(
+			arena,
+			"Two versions of credit %.*s of order %.*s have the time %s, but different "
+			"values. Send the right version with a later time, or accept this item if "
+			"the order already has it.",
+			STR_ARG(tie->id), STR_ARG(order->order_id), TIMESTAMP_TEXT(tie->time_ms));
+	return message_printf(
+		arena,
+		"Two versions of credit %.*s of order %.*s have the time %s, but different dates. "
+		"Send the credit with the right issued_at and a later time, or accept this item if "
+		"the order already has that date.",
+		STR_ARG(tie->id), STR_ARG(order->order_id), TIMESTAMP_TEXT(tie->time_ms));
+}
+
+/* The key includes the value that applies, so that an accepted item reopens if a further event
+ * with the same time changes that value. */
+static void add_tie(struct item_search *s, const struct order *order,
+                    const struct order_amendment *tie)
+{
+	struct arena *arena = s->session->memory;
+	struct open_item item = { .kind = "version_conflict",
+		                  .message = describe_tie(order, tie, arena),
+		                  .amount_minor = order->amount_minor };
+	int64_t at_ms = order->created_ms;
+	uint64_t value;
+
+	if (str_eq(tie->field, TIED_FIELD)) {
+		value = (uint64_t)field_digest(order, tie->id);
+	} else {
+		struct order_credit credit = *record_credit(order, tie->id);
+
+		item.amount_minor = credit.amount_minor;
+		if (str_eq(tie->field, TIED_CREDIT))
+			at_ms = credit.issued_at_ms;
+		credit.event_id = credit.dated_event_id = credit.credit_id;
+		value = record_digest(&order_credit_type, &credit, 0);
+	}
+	item.key =
+		arena_printf(arena, "%" PRIx64, record_digest(&order_amendment_type, tie, value));
+	add_item(s, order, at_ms, item);
+}
+
 /* A key includes the disputed value, so that an accepted item reopens if that value changes. */
 static void add_order(struct item_search *s, const struct order *order, bool undated)
 {
@@ -208,6 +262,8 @@ static void add_order(struct item_search *s, const struct order *order, bool und
 	for (uint32_t i = 0; !undated && i < order->internal.amendments.count; i++) {
 		const struct order_amendment *c = &order->internal.amendments.items[i];
 
+		if (tie_is_open(order, c))
+			add_tie(s, order, c);
 		if (correction_is_disputed(order, c))
 			add_item(s, order, order->created_ms,
 			         (struct open_item){
