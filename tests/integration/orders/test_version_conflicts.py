@@ -7,20 +7,11 @@ from typing import Any
 from fixtures import ctl
 from fixtures.imports import Importer, run_scenarios, section
 from fixtures.versioned_orders import (
-    MAPPING, at, event, expect_cash, export, payment, refund, send, version)
+    MAPPING, at, event, expect_cash, expect_items, export, payment, refund, send, version)
 from rig.stage import main, must
 from rig.workers import PAYROLL, tallyctl
 
 REUSED = {"id": "reused"}
-
-
-def expect_items(im: Importer, **wanted: tuple[str, str]) -> None:
-    """Expects exactly one item per subject, with the given kind and part of its message."""
-    items = ctl.answer(im.place, "items")["items"]
-    must(sorted(item["subject"] for item in items) == sorted(wanted), f"{items}")
-    for item in items:
-        kind, text = wanted[item["subject"]]
-        must(item["kind"] == kind and text in item["message"], f"{item}")
 
 
 def send_file(im: Importer, *events: dict[str, Any]) -> str:

@@ -3,6 +3,7 @@
 
 #include "common/base/timestamp.h"
 #include "common/codec/event_format.h"
+#include "common/runtime/event_reading.h"
 #include "services/lib/text/kind.h"
 #include "events.h"
 #include "services/lib/stored_orders/order_reader.h"
@@ -10,7 +11,10 @@
 #include "services/office/corrections/dlq/stored_versions.h"
 #include "services/office/corrections/dlq/tied_versions.h"
 #include "services/orders/cash/transfer.h"
+#include "services/orders/events/creation.h"
 #include "services/orders/events/milestone_version.h"
+#include "services/orders/events/payment.h"
+#include "services/orders/model/corrections.h"
 #include "services/shared/record_version.h"
 
 #define BLOCK_DEAD_LETTERS 500
@@ -62,6 +66,65 @@ static const struct record_version *latest_in_order(const struct order *order,
 	return order_latest_version(order, fact->payment_id, fact->refund_id);
 }
 
+/* Returns true if later amendments have set all the fields of a rejected one. If only amendments
+ * with its own time are in the way, and they are one event, `tied_id` receives that event's ID. */
+static bool has_later_values(const struct order *order, const struct order_fact *fact,
+                             struct str *tied_id)
+{
+	struct str id = { 0 };
+
+	FOR_EACH (const struct str, field, fact->fields) {
+		const struct order_amendment *last = amendment_last(order, *field);
+
+		if (!last || last->time_ms < fact->time_ms)
+			return false;
+		if (last->time_ms > fact->time_ms)
+			continue;
+		if (id.ptr && !str_eq(id, last->id))
+			return false;
+		id = last->id;
+	}
+	*tied_id = id;
+	return fact->fields.count && !id.ptr;
+}
+
+/* Returns the ID of the accepted amendment or credit that has the rejected one's time, if any. */
+static struct str tied_event_id(const struct order *order, const struct order_fact *fact)
+{
+	const struct order_credit *credit = record_credit(order, fact->credit_id);
+	struct str id = { 0 };
+
+	if (has_identity(order, fact->identity))
+		return id;
+	if (str_eq_c(fact->type, order_credited_type.name))
+		return credit && credit->time_ms == fact->time_ms ? credit->event_id : id;
+	has_later_values(order, fact, &id);
+	return id;
+}
+
+/* Returns true if the order has exactly the values of a creation, payment or refund. */
+static bool has_values(const struct order *order, const struct event *event, struct arena *arena)
+{
+	if (str_eq_c(event->type, payment_collected_type.name)) {
+		const struct payment_collected *sent = event->data;
+		const struct order_payment *known = record_payment(order, sent->payment_id);
+
+		return known && known->amount_minor == sent->amount_minor &&
+		       known->time_ms == event->time_ms && str_eq(order->currency, sent->currency);
+	}
+	if (str_eq_c(event->type, payment_refunded_type.name)) {
+		const struct payment_refunded *sent = event->data;
+		const struct order_refund *known =
+			refund_find(&order->refunds, sent->payment_id, sent->refund_id);
+
+		return known && known->amount_minor == sent->amount_minor &&
+		       known->time_ms == event->time_ms &&
+		       str_eq(order->currency, sent->currency) &&
+		       refund_has_details(known, sent, arena);
+	}
+	return creation_was_applied(order, event->content);
+}
+
 bool order_has(const struct order *order, const struct order_fact *fact)
 {
 	if (fact->as_of_ms)
@@ -72,6 +135,8 @@ bool order_has(const struct order *order, const struct order_fact *fact)
 		return order->has_created_ms && !order->credit_note;
 	if (str_eq(fact->type, STR("credit_note.issued")))
 		return order->credit_note;
+	if (str_eq_c(fact->type, order_amended_type.name))
+		return has_later_values(order, fact, &(struct str){ 0 });
 	if (str_eq(fact->type, STR("order.credited"))) {
 		const struct order_credit *credit =
 			FIND_BY(order->credits, credit_id, fact->credit_id);
@@ -91,6 +156,7 @@ struct marking {
 	struct dlq *dlq;
 	struct arena block; /* This is cleared after each batch. */
 	struct order_fact facts[BLOCK_DEAD_LETTERS];
+	const struct event *conflicts[BLOCK_DEAD_LETTERS]; /* NULL unless is_conflict() is true. */
 	struct tied_version rejections[BLOCK_DEAD_LETTERS];
 	struct str order_ids[BLOCK_DEAD_LETTERS], orders[BLOCK_DEAD_LETTERS];
 	struct version_lookup versions[BLOCK_DEAD_LETTERS]; /* These serve the other topics. */
@@ -103,8 +169,12 @@ struct marking {
 
 static bool can_be_corrected(const struct dlq_entry *entry)
 {
-	return entry->ours && entry->matches && !entry->redriven &&
-	       entry->reason != REASON_ORDER_EXISTS && entry->reason != REASON_PAYMENT_CONFLICT;
+	return entry->ours && entry->matches && !entry->redriven;
+}
+
+static bool is_conflict(const struct dlq_entry *entry)
+{
+	return entry->reason == REASON_ORDER_EXISTS || entry->reason == REASON_PAYMENT_CONFLICT;
 }
 
 /* Returns false if `as_of` differs, or if the stored version's content is not known. */
@@ -135,6 +205,19 @@ static void note_tie(struct marking *m, unsigned index, const struct record_vers
 	ARENA_APPEND(m->tie_memory, m->ties, tie);
 }
 
+static void note_tied_correction(struct marking *m, unsigned index, const struct order *order)
+{
+	struct str id = tied_event_id(order, &m->facts[index]);
+	struct tied_version tie = m->rejections[index];
+
+	if (!id.ptr)
+		return;
+	tie.accepted_id = arena_str(m->tie_memory, id);
+	tie.entity_id = arena_str(m->tie_memory, m->order_ids[index]);
+	tie.as_of_ms = m->facts[index].time_ms;
+	ARENA_APPEND(m->tie_memory, m->ties, tie);
+}
+
 static struct rc look_up_orders(struct marking *m)
 {
 	struct order order;
@@ -144,9 +227,16 @@ static struct rc look_up_orders(struct marking *m)
 	for (unsigned i = 0; i < m->count; i++) {
 		if (!m->orders[i].ptr || !data_decode(&order_type, m->orders[i], &order, &m->block))
 			continue;
+		if (m->conflicts[i]) {
+			m->rejections[i].entry->corrected =
+				has_values(&order, m->conflicts[i], &m->block);
+			continue;
+		}
 		m->rejections[i].entry->corrected = order_has(&order, &m->facts[i]);
 		if (m->facts[i].as_of_ms)
 			note_tie(m, i, latest_in_order(&order, &m->facts[i]));
+		else
+			note_tied_correction(m, i, &order);
 	}
 	return OK;
 }
@@ -212,6 +302,62 @@ static bool decode_version(const struct marking *m, const struct dlq_record *r,
 	       envelope_data(envelope, input->data, r->scratch, &fault);
 }
 
+/* Returns a copy of the event's type, time, data and digest, or NULL if the event is invalid. */
+static const struct event *decode_conflict(struct marking *m, const struct dlq_record *r,
+                                           struct envelope *envelope)
+{
+	const struct worker *worker = m->dlq->fleet->worker;
+	const struct input *input = input_find(worker->inputs, envelope->event.type);
+	const struct record_type *type =
+		input ? event_reading_select(worker, NULL, input->data, envelope) : NULL;
+	struct event *event;
+	struct fault fault;
+	void *data;
+
+	if (!type || !envelope_data(envelope, type, r->scratch, &fault))
+		return NULL;
+	data = arena_zalloc(&m->block, input->data->size);
+	record_copy(input->data, envelope->event.data, data, &m->block);
+	event = arena_alloc(&m->block, sizeof(*event));
+	*event = (struct event){ .type = arena_str(&m->block, envelope->event.type),
+		                 .time_ms = envelope->event.time_ms,
+		                 .content = envelope->event.content,
+		                 .data = data };
+	return event;
+}
+
+/* Adds a field under the name that the order records. The parts of the price are one field. */
+static void add_amended_field(struct str_list *fields, struct str name, struct arena *arena)
+{
+	if (!record_field(&order_amended_type, name) || str_eq_c(name, "order_id") ||
+	    str_eq_c(name, "currency") || str_eq_c(name, "removed"))
+		return;
+	if (str_eq_c(name, "lines") || str_eq_c(name, "tax_amount") ||
+	    str_eq_c(name, "shipping_amount"))
+		name = STR("amount");
+	LIST_APPEND(arena, *fields, arena_str(arena, name));
+}
+
+/* This reads the JSON, because the data may be invalid. An amendment whose time is wrong cannot be
+ * compared with others, and so has no fields. */
+static struct str_list amended_fields(const struct dlq_entry *entry,
+                                      const struct envelope *envelope, struct arena *arena)
+{
+	struct str_list fields = { 0 };
+	yyjson_val *key, *value, *removed = yyjson_obj_get(envelope->data, "removed");
+	size_t i, count;
+
+	if (!str_eq_c(envelope->event.type, order_amended_type.name) ||
+	    entry->reason == REASON_TIME_OUT_OF_RANGE ||
+	    (removed && !yyjson_is_null(removed) && !yyjson_is_arr(removed)))
+		return fields;
+	yyjson_obj_foreach(envelope->data, i, count, key, value) if (!yyjson_is_null(value))
+		add_amended_field(&fields, str_of(yyjson_get_str(key), yyjson_get_len(key)), arena);
+	yyjson_arr_foreach(removed, i, count, value) if (yyjson_is_str(value)) add_amended_field(
+		&fields, str_of(yyjson_get_str(value), yyjson_get_len(value)), arena);
+	return fields;
+}
+
 static struct rc mark(void *self, const struct dlq_record *r)
 {
 	struct marking *m = self;
@@ -230,6 +376,9 @@ static struct rc mark(void *self, const struct dlq_record *r)
 	    (!as_of_ms(&envelope, r->letter->time_ms) ||
 	     !version_lookup_init(&m->versions[m->count], &envelope, key, &m->block)))
 		return OK;
+	m->conflicts[m->count] = is_conflict(r->entry) ? decode_conflict(m, r, &envelope) : NULL;
+	if (is_conflict(r->entry) && !m->conflicts[m->count])
+		return OK;
 	m->rejections[m->count] = (struct tied_version){ .entry = r->entry,
 		                                         .partition = r->letter->partition,
 		                                         .offset = r->letter->source_offset };
@@ -245,6 +394,7 @@ static struct rc mark(void *self, const struct dlq_record *r)
 		.as_of_ms = as_of_ms(&envelope, r->letter->time_ms),
 		.as_of_us = envelope.event.as_of_us,
 		.content = envelope.event.content,
+		.fields = amended_fields(r->entry, &envelope, &m->block),
 	};
 	return m->count == BLOCK_DEAD_LETTERS ? look_up(m) : OK;
 }

@@ -4,9 +4,11 @@
  *
  * A dead letter is corrected if its order now contains the same event ID, payment_id or
  * refund_id, or if the rejected order or credit note now exists. A rejected credit is corrected
- * by a version of it that is at least as recent. An event with `as_of` is corrected by a newer
- * version of its record, or by an equally new one as tied_versions.h describes. Other conflicts
- * (order_exists, id_conflict and payment_conflict) never count as corrected.
+ * by a later version of it, an amendment by later values for all its fields, and an event with
+ * `as_of` by a newer version of its record. For equal times, see tied_versions.h.
+ *
+ * An order_exists or payment_conflict is corrected only if the order has exactly the rejected
+ * values. An id_conflict is corrected only if it is a version.
  */
 #ifndef TALLY_CORRECTIONS_CORRECTED_H
 #define TALLY_CORRECTIONS_CORRECTED_H
@@ -28,6 +30,7 @@ struct order_fact {
 	int64_t as_of_ms; /* This is 0 unless the event is a version. */
 	int64_t as_of_us;
 	uint64_t content; /* This is known only if the event is a valid version. */
+	struct str_list fields; /* The fields that an amendment sets or removes. */
 };
 /* Returns true if the order already contains the event's payment, refund or creation. */
 struct order;

@@ -61,6 +61,15 @@ static struct tie *ties_of_event(const struct search *s, const struct envelope *
 	return entity ? entity->first : NULL;
 }
 
+static bool is_accepted(const struct tied_version *version, const struct event *event,
+                        int64_t digest)
+{
+	if (version->accepted_id.ptr)
+		return str_eq(event->id, version->accepted_id) &&
+		       event->time_ms == version->as_of_ms;
+	return digest == version->accepted_digest && event->as_of_us == version->as_of_us;
+}
+
 static void compare_record(void *self, const struct message *message)
 {
 	struct search *s = self;
@@ -84,8 +93,7 @@ static void compare_record(void *self, const struct message *message)
 			continue;
 		if (!s->reads_other_partitions && message->offset == tie->version->offset)
 			tie->arrival_ms = message->broker_ms;
-		tie->is_repeated |= digest == tie->version->accepted_digest &&
-		                    envelope.event.as_of_us == tie->version->as_of_us &&
+		tie->is_repeated |= is_accepted(tie->version, &envelope.event, digest) &&
 		                    precedes_rejection(s, tie, message);
 	}
 }

@@ -5,6 +5,8 @@
  * The accepted version corrects it unless the same content had been sent before the rejected one.
  * The state does not record when a version arrived, so this reads the input topic, from the
  * earliest time at which that `as_of` was valid up to the rejected record. Errors are Kafka's.
+ *
+ * Amendments and credits have no `as_of`, so their `time` takes its place.
  */
 #ifndef TALLY_CORRECTIONS_TIED_VERSIONS_H
 #define TALLY_CORRECTIONS_TIED_VERSIONS_H
@@ -19,6 +21,7 @@ struct tied_version {
 	int64_t as_of_ms;
 	int64_t as_of_us;        /* A content digest omits these microseconds. */
 	int64_t accepted_digest; /* The content digest of the version that applies. */
+	struct str accepted_id;  /* An amendment or credit is identified by its event ID instead. */
 };
 
 struct tied_versions {
