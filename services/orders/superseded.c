@@ -70,6 +70,11 @@ static bool v10_may_limit_signed(const struct order *order, enum step step, cons
 	return false;
 }
 
+/* A duplicate payment stays in doubt after its refund. */
+static void v10_settle_cash_conflicts(struct cash_draft *d, const struct parts *payments)
+{
+}
+
 /* The held events of a deleted order expire like any others. */
 static bool v10_holds_indefinitely(const struct order *order)
 {
@@ -603,7 +608,8 @@ static struct verdict v2_skip_recalculation(const struct event *event, struct ar
 	.may_limit_signed = v10_may_limit_signed, \
 	.can_change_currency = v10_can_change_currency, \
 	.holds_indefinitely = v10_holds_indefinitely, \
-	.tracks_orphaned_refunds = false, \
+	.tracks_removed_cash = false, \
+	.settle_cash_conflicts = v10_settle_cash_conflicts, \
 	.awaits_currency = v10_awaits_currency, \
 	.expire = waiting_cause_of_transfer, \
 	.checks_registrations = v10_checks_registrations, \

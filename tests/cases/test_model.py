@@ -68,7 +68,8 @@ class Order:
         self.held: list[dict] = []
         self.payments: dict[str, dict] = {}
         self.refunds: dict[tuple, dict] = {}
-        self.voided: dict[tuple, int] = {}
+        self.voided: dict[tuple, dict] = {}
+        self.orphaned: dict[tuple, dict] = {}  # the refunds of voided payments
         self.steps: dict[str, list] = defaultdict(list)
         self.delivered: dict | None = None
         self.cancelled: set[int] = set()
@@ -112,11 +113,9 @@ class Order:
         if self.made is None or event["type"] not in ("payment.refunded", "payment.voided"):
             return self.made is not None
         payment, refund = data["payment_id"], data.get("refund_id")
-        if (payment, None) in self.voided:
-            return True
         if event["type"] == "payment.refunded" or refund is None:
-            return payment in self.payments
-        return (payment, refund) in self.refunds or (payment, refund) in self.voided
+            return payment in self.payments or (payment, None) in self.voided
+        return (payment, refund) in self.refunds | self.orphaned | self.voided
 
     def held_foreign_refunds(self) -> list[dict]:
         """The worker may reject these without waiting for their payments."""
@@ -159,24 +158,27 @@ class Order:
             return "skipped" if event["ms"] <= self.reopened else ""
         if kind == "payment.voided":
             key = data["payment_id"], data.get("refund_id")
-            return "skipped" if key in self.voided or (key[0], None) in self.voided else ""
+            return "skipped" if key in self.voided else ""
         if data.get("currency", "CNY") != "CNY" and kind == "order.amended":
             return "currency_mismatch"
         if kind == "order.amended":
             return self.judge_people(data.get("splits", []))
         return self.judge_money(kind, data, event["ms"])
 
+    def reuses_voided_id(self, key: tuple, ms: int) -> bool:
+        old = self.voided.get(key)
+        return bool(old) and ms != old["ms"] and (ms > old["voided_ms"] or (
+            old["ms"] != self.created and abs(old["ms"] - ms) >= 24 * 3600 * 1000))
+
     def judge_money(self, kind: str, data: dict, ms: int) -> str:
         euros = data["currency"] != "CNY"
         key = data.get("payment_id"), data.get("refund_id")
-        if kind == "payment.refunded" and (key[0], None) in self.voided:
-            return "skipped"
-        stored = self.payments.get(key[0]) if kind == "payment.collected" else self.refunds.get(key)
+        stored = (self.payments.get(key[0]) if kind == "payment.collected"
+                  else (self.refunds | self.orphaned).get(key))
         if stored and abs(stored["ms"] - ms) >= 24 * 3600 * 1000:
             return "payment_conflict"
-        known = stored["amount"] if stored else self.voided.get(key)
-        if known is not None:
-            if known != data["amount"] or euros:
+        if known := stored or self.voided.get(key):
+            if known["amount"] != data["amount"] or euros or self.reuses_voided_id(key, ms):
                 return "payment_conflict"
             earlier = stored and self.company.day(ms) < self.company.day(stored["ms"])
             return "" if earlier else "skipped"
@@ -187,6 +189,8 @@ class Order:
                 return "skipped"
             whole = sum(amount for _, amount in self.steps[kind])
             return "order_limit" if whole + data["amount"] > MOST else ""
+        if kind == "payment.refunded" and key[0] not in self.payments:
+            return ""
         if kind == "payment.refunded":
             left = self.payments[key[0]]["amount"] - sum(
                 one["amount"] for (payment, _), one in self.refunds.items() if payment == key[0])
@@ -242,11 +246,13 @@ class Order:
         elif kind == "payment.collected":
             self.payments[key[0]] = {**data, "ms": ms}
         elif kind == "payment.refunded":
-            self.refunds[key] = {**data, "ms": ms}
+            (self.refunds if key[0] in self.payments else self.orphaned)[key] = {**data, "ms": ms}
         elif key[1]:
-            self.voided[key] = self.refunds.pop(key)["amount"]
+            refunds = self.refunds if key in self.refunds else self.orphaned
+            self.voided[key] = {**refunds.pop(key), "voided_ms": ms}
         else:
-            self.voided[key] = self.payments.pop(key[0])["amount"]
+            self.voided[key] = {**self.payments.pop(key[0]), "voided_ms": ms}
+            self.orphaned |= {one: lost for one, lost in self.refunds.items() if one[0] == key[0]}
             self.refunds = {one: kept for one, kept in self.refunds.items() if one[0] != key[0]}
 
     # What all that comes to, whatever order it was told in

@@ -5,6 +5,7 @@
 #include "services/orders/cash/transfer_source.h"
 #include "services/orders/events/payment.h"
 #include "services/orders/model/rules.h"
+#include "services/shared/fold.h"
 
 /* A sender may retry under a new ID. */
 #define RETRY_WINDOW_MS MS_PER_MINUTE /* [logic] */
@@ -27,8 +28,24 @@ static bool may_be_copy(const struct folding *f, const struct cash_part *a,
 	       f->rules->sources_differ(f->order, a, b);
 }
 
-static bool may_be_retry(const struct folding *f, const struct cash_part *a,
-                         const struct cash_part *b)
+/* Only derived cash records its sources. One source's own IDs are trusted, but a void must not end
+ * the comparison of events without as_of by making the cash derived. */
+static bool has_trusted_ids(const struct cash_draft *d, const struct order_transfer *a,
+                            const struct order_transfer *b)
+{
+	if (a->source != b->source)
+		return false;
+	if (!d->f->rules->tracks_removed_cash || a->version || b->version)
+		return true;
+	FOR_EACH (const struct order_transfer, t, d->cash.transfers)
+		if (t->removal)
+			return false;
+	return true;
+}
+
+/* The draft is NULL unless the cash is derived. */
+static bool may_be_retry(const struct folding *f, const struct cash_draft *d,
+                         const struct cash_part *a, const struct cash_part *b)
 {
 	int64_t apart_ms = distance_ms(a, b);
 	bool is_refund = a->refund_id.ptr != NULL, same_payment;
@@ -38,8 +55,7 @@ static bool may_be_retry(const struct folding *f, const struct cash_part *a,
 	same_payment = str_eq(a->payment_id, b->payment_id);
 	if (is_refund && str_eq(a->refund_id, b->refund_id))
 		return !same_payment && apart_ms == 0;
-	/* Only derived cash records its sources. One source's own IDs are trusted. */
-	if (a->transfer && a->transfer->source == b->transfer->source)
+	if (d && has_trusted_ids(d, a->transfer, b->transfer))
 		return false;
 	return (is_refund ? same_payment : !same_payment) && f->rules->compares_sources(f->ref);
 }
@@ -64,7 +80,7 @@ static bool repeats_known(const struct folding *f, struct cash_part known, const
 	reported = (struct order_transfer){ .source = source_digest(fact->source) };
 	added = part_of(fact->payment_id, fact->refund_id, fact->amount_minor, fact->time_ms);
 	added.transfer = &reported;
-	if (transfer_is_live(&reported) && may_be_retry(f, &known, &added))
+	if (transfer_is_live(&reported) && may_be_retry(f, NULL, &known, &added))
 		return true;
 	return !transfer_id_is_inferred(fact->payment_id, fact->refund_id) &&
 	       may_be_copy(f, &known, &added);
@@ -91,11 +107,29 @@ bool transfer_repeats_another(const struct folding *f, const struct held *fact)
 	return false;
 }
 
+static bool is_refunded_in_full(const struct cash_draft *d, const struct cash_part *part)
+{
+	const struct order_payment *payment = FIND_BY(d->payments, payment_id, part->payment_id);
+
+	return payment && payment->refunded_minor == payment->amount_minor;
+}
+
+/* One system's refund does not show whether the record of another system is a copy. */
+static bool is_settled_pair(const struct cash_draft *d, const struct cash_part *a,
+                            const struct cash_part *b)
+{
+	int refunded = is_refunded_in_full(d, a) + is_refunded_in_full(d, b);
+
+	return refunded == 2 || (refunded == 1 && !d->f->rules->sources_differ(d->f->order, a, b));
+}
+
 /* An import spreads one refund over several payments on purpose, so at least one of the two parts
  * must come from a live source. */
-static bool repeats_earlier_part(const struct folding *f, const struct parts *parts,
+static bool repeats_earlier_part(const struct cash_draft *d, const struct parts *parts,
                                  const struct cash_part *part)
 {
+	const struct folding *f = d->f;
+
 	for (const struct cash_part *other = part; other > parts->first;) {
 		other--;
 		if (part->time_ms - other->time_ms > COPY_WINDOW_MS)
@@ -103,11 +137,28 @@ static bool repeats_earlier_part(const struct folding *f, const struct parts *pa
 		if (!cash_part_is_explicit(other))
 			continue;
 		if (((transfer_is_live(other->transfer) || transfer_is_live(part->transfer)) &&
-		     may_be_retry(f, other, part)) ||
-		    may_be_copy(f, other, part))
-			return true;
+		     may_be_retry(f, d, other, part)) ||
+		    may_be_copy(f, other, part)) {
+			if (!is_settled_pair(d, other, part))
+				return true;
+		}
 	}
 	return false;
+}
+
+void cash_settle_conflicts(struct cash_draft *d, const struct parts *payments)
+{
+	for (uint32_t i = d->cash.doubts.count; i-- > 0;) {
+		const struct order_doubt *doubt = &d->cash.doubts.items[i];
+		const struct cash_part *part = payments->first;
+
+		if (!str_eq(doubt->kind, DOUBT_DUPLICATED))
+			continue;
+		while (!str_eq(part->payment_id, doubt->payment_id))
+			part++;
+		if (!repeats_earlier_part(d, payments, part))
+			LIST_REMOVE(&d->cash.doubts, i);
+	}
 }
 
 /* ---- refunds after a chargeback ---- */
@@ -158,7 +209,7 @@ void cash_find_conflicts(struct cash_draft *d, const struct parts *parts, bool r
 	check_tied_total(d, refunds);
 	for (const struct cash_part *p = parts->first; p < parts->end; p++) {
 		cash_add_doubt(d, DOUBT_OVERRIDDEN, p, p->overriding_minor);
-		if (cash_part_is_explicit(p) && repeats_earlier_part(d->f, parts, p))
+		if (cash_part_is_explicit(p) && repeats_earlier_part(d, parts, p))
 			cash_add_doubt(d, refunds ? DOUBT_REPEATED : DOUBT_DUPLICATED, p,
 			               p->amount_minor);
 	}

@@ -15,5 +15,7 @@ bool transfer_repeats_another(const struct folding *, const struct held *);
 /* Adds a doubt for each chargeback whose place is partly taken by later refunds, although the
  * order has `spare_minor` of other cash. Call this after the refunds are assigned. */
 void cash_check_chargebacks(struct cash_draft *, const struct parts *refunds, int64_t spare_minor);
+/* Drops the doubts about duplicates that were refunded. Call this after assigning the refunds. */
+void cash_settle_conflicts(struct cash_draft *, const struct parts *payments);
 
 #endif

@@ -156,6 +156,7 @@ struct verdict cash_derive(struct cash_draft *d)
 	d->f->rules->find_cash_conflicts(d, &payments, false);
 	d->f->rules->find_cash_conflicts(d, &refunds, true);
 	assign_refunds(d, refunds);
+	d->f->rules->settle_cash_conflicts(d, &payments);
 	sort_stable(d->refunds.items, d->refunds.count, sizeof(*d->refunds.items), refund_cmp,
 	            arena);
 

@@ -247,6 +247,22 @@ static bool precedes_retry(const struct folding *f, int64_t known_ms, const stru
 	       business_day(f->ref, fact->time_ms) != business_day(f->ref, known_ms);
 }
 
+/* A transfer that an earlier logic version voided has the order's time instead of its own. */
+static bool reuses_removed_id(const struct folding *f, const struct order_transfer *t,
+                              const struct held *fact)
+{
+	if (!f->rules->tracks_removed_cash || fact->time_ms == t->time_ms ||
+	    source_digest(fact->source) == SOURCE_IMPORT)
+		return false;
+	if (t->deleted)
+		return fact->time_ms > t->version->as_of_ms;
+	if (t->removal->source == SOURCE_IMPORT || !t->removal->time_ms)
+		return false;
+	return fact->time_ms > t->removal->time_ms ||
+	       (t->time_ms != f->order->created_ms &&
+	        check_repeated(f, t->time_ms, fact).kind == VERDICT_REJECT);
+}
+
 static struct verdict check_known(const struct folding *f, const struct order_transfer *t,
                                   const struct held *fact)
 {
@@ -255,7 +271,9 @@ static struct verdict check_known(const struct folding *f, const struct order_tr
 		t->amount_minor == fact->amount_minor && str_eq(f->order->currency, fact->currency);
 
 	if (t->deleted || (t->removal && is_equal))
-		return SKIP(fact->refund_id.ptr ? "refund voided" : "payment voided");
+		return reuses_removed_id(f, t, fact)
+		               ? REJECT(REASON_PAYMENT_CONFLICT, "/time")
+		               : SKIP(fact->refund_id.ptr ? "refund voided" : "payment voided");
 	if (transfer_is_live(t) && !str_eq(t->payment_id, fact->payment_id))
 		return SKIP("the order already has this refund");
 	if (!is_equal ||
@@ -351,6 +369,14 @@ static int64_t uncovered_minor(const struct order_doubt_list *doubts)
 	return sum_minor;
 }
 
+/* The refund of a voided payment counts nowhere, but the close must see it. An import moves the
+ * refunds of a payment that it voids. */
+static bool ignores_refunds(const struct folding *f, const struct order_transfer *payment)
+{
+	return payment->removal && !payment->version &&
+	       (!f->rules->tracks_removed_cash || payment->removal->source == SOURCE_IMPORT);
+}
+
 static struct verdict draft_event(const struct folding *f, const struct held *fact,
                                   struct cash_draft *d)
 {
@@ -364,7 +390,7 @@ static struct verdict draft_event(const struct folding *f, const struct held *fa
 	payment = t->refund_id.ptr ? cash_find(&d->cash, t->payment_id, str_of(NULL, 0)) : NULL;
 	if (fact->has_as_of_ms)
 		report_version(&d->cash, t, fact, effects_arena(f->out));
-	else if (payment && payment->removal && !payment->version)
+	else if (payment && ignores_refunds(f, payment))
 		return SKIP("payment voided");
 	else if (is_void(fact))
 		TRY_VERDICT(report_void(f, t, fact));
@@ -404,13 +430,14 @@ static void apply_transfer(const struct folding *f, const struct held *fact)
 	cash_store(&d, fact);
 }
 
-/* Only derived cash remembers the refunds of a voided payment, which may have moved. */
-static bool orphans_refunds(const struct folding *f, const struct held *fact)
+/* Only derived cash remembers the time and the refunds of a voided transfer. */
+static bool concerns_void(const struct folding *f, enum step step, const struct held *fact)
 {
-	const struct order_payment *payment = record_payment(f->order, fact->payment_id);
-
-	return f->rules->tracks_orphaned_refunds && !fact->refund_id.ptr && payment &&
-	       payment->refunded_minor && source_digest(fact->source) != SOURCE_IMPORT;
+	if (!f->rules->tracks_removed_cash || (step != STEP_VOID && !f->order->voided.count) ||
+	    source_digest(fact->source) == SOURCE_IMPORT)
+		return false;
+	return (step == STEP_VOID && record_payment(f->order, fact->payment_id)) ||
+	       FIND_BY(f->order->voided, payment_id, fact->payment_id);
 }
 
 /* A live transfer with an implied transfer's name is derived too, which records its source. */
@@ -419,10 +446,10 @@ static bool needs_derivation(const struct folding *f, enum step step, const stru
 	const struct order *order = f->order;
 	bool meets_implied;
 
-	if (order->internal.cash || fact->has_as_of_ms)
+	if (order->internal.cash || fact->has_as_of_ms || concerns_void(f, step, fact))
 		return true;
 	if (step == STEP_VOID)
-		return orphans_refunds(f, fact);
+		return false;
 	if (step == STEP_REFUND && is_capped_refund(f, fact))
 		return true;
 	if (f->rules->repeats_transfer(f, fact))

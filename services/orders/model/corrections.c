@@ -233,8 +233,8 @@ void disputes_index(const struct folding *f)
 		disputed |= version && version->has_conflict;
 		has_removal |= transfer->deleted || transfer->removal;
 	}
-	disputed |=
-		has_removal && f->rules->tracks_orphaned_refunds && cash_has_orphaned_refund(cash);
+	if (f->rules->tracks_removed_cash && internal->cash && (has_removal || !cash))
+		disputed |= cash_has_orphaned_refund(internal->cash);
 	for (uint32_t i = 0; i < internal->amendments.count; i++)
 		disputed |= correction_is_disputed(f->order, &internal->amendments.items[i]) ||
 		            tie_is_open(f->order, &internal->amendments.items[i]);

@@ -59,15 +59,24 @@ bool record_is_deleted(const struct order *order)
 	return order->internal.version && order->has_voided_at_ms;
 }
 
-/* An import gives its void the earliest possible time, which is not the time of the deletion. */
-bool record_follows_void(const struct order *order, int64_t time_ms)
+static bool is_deleted_by_version(const struct order *order)
 {
 	const struct order_version *version = order->internal.version;
-	bool is_dated = order->voided_at_ms > MAX(order->created_ms, order->reopened_ms + 1) ||
-	                (version && version->latest.as_of_ms == order->voided_at_ms &&
-	                 order->voided_at_ms != order->created_ms);
+	const struct order_amendment *correction =
+		FIND_BY(order->internal.amendments, field, STR("voided"));
 
-	return order->has_voided_at_ms && is_dated && time_ms > order->voided_at_ms;
+	return version && version->latest.as_of_ms == order->voided_at_ms &&
+	       order->voided_at_ms != order->created_ms &&
+	       !(correction && correction->time_ms == order->voided_at_ms);
+}
+
+/* An import gives its void the earliest possible time, which is not the time of the deletion. */
+bool record_orphans_payment(const struct order *order, int64_t time_ms)
+{
+	bool is_dated = order->voided_at_ms > MAX(order->created_ms, order->reopened_ms + 1);
+
+	return order->has_voided_at_ms &&
+	       (is_deleted_by_version(order) || (is_dated && time_ms > order->voided_at_ms));
 }
 
 bool record_lacks_cash(const struct order *order)

@@ -60,8 +60,9 @@ bool record_sale_stands(const struct order *);
 bool record_lacks_cash(const struct order *);
 /* Returns true if the order has versions and is voided. It need never have been created. */
 bool record_is_deleted(const struct order *);
-/* Returns true if the order is voided, and the time is known to be later than the void. */
-bool record_follows_void(const struct order *, int64_t time_ms);
+/* Returns true if the order is voided, but the void does not cover a payment with this time. A
+ * correction covers the earlier payments, and a deletion with as_of covers none. */
+bool record_orphans_payment(const struct order *, int64_t time_ms);
 /* Returns true if an event has redated, voided or restored the order. */
 bool record_was_moved(const struct order *before, const struct order *after);
 /* Returns true if the time is strictly later than all payments and refunds. */

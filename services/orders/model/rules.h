@@ -68,8 +68,8 @@ struct rules {
 	bool (*can_change_currency)(const struct order *);
 	/* If true, the order's held events do not expire, and normally do not count as waiting. */
 	bool (*holds_indefinitely)(const struct order *);
-	/* If true, an order keeps the refunds of a removed payment, and is listed for the close. */
-	bool tracks_orphaned_refunds;
+	/* If true, an order remembers the cash that a void removes, and is listed for the close. */
+	bool tracks_removed_cash;
 	order_update *settle;
 	order_update *settle_signed_limit;
 	bool (*may_limit_signed)(const struct order *, enum step, const struct held *);
@@ -81,6 +81,7 @@ struct rules {
 
 	/* Cash */
 	void (*find_cash_conflicts)(struct cash_draft *, const struct parts *, bool refunds);
+	void (*settle_cash_conflicts)(struct cash_draft *, const struct parts *payments);
 	bool (*repeats_transfer)(const struct folding *, const struct held *);
 	step_apply *store_source;
 	bool (*sources_differ)(const struct order *, const struct cash_part *,
@@ -179,7 +180,7 @@ static inline bool checks_every_retry_time(const struct reference *ref, struct s
 	.awaits_currency = waiting_needs_currency, \
 	.can_change_currency = record_lacks_cash, \
 	.holds_indefinitely = record_is_deleted, \
-	.tracks_orphaned_refunds = true, \
+	.tracks_removed_cash = true, \
 	.settle = order_settle, \
 	.settle_signed_limit = signed_limit_settle, \
 	.may_limit_signed = signed_limit_may_apply, \
@@ -188,6 +189,7 @@ static inline bool checks_every_retry_time(const struct reference *ref, struct s
 	.is_first_progress = progress_is_first, \
 	.select_attributes = attributes_limit, \
 	.find_cash_conflicts = cash_find_conflicts, \
+	.settle_cash_conflicts = cash_settle_conflicts, \
 	.repeats_transfer = transfer_repeats_another, \
 	.store_source = transfer_source_store, \
 	.sources_differ = transfer_sources_differ, \

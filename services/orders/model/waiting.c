@@ -35,12 +35,12 @@ bool waiting_has_capacity(const struct folding *f, const struct held *fact,
 	return bytes <= LIMIT_MESSAGE_BYTES && fact->data.len <= LIMIT_MESSAGE_BYTES;
 }
 
-bool waiting_payment_follows_void(const struct order *order, const struct held *fact)
+bool waiting_payment_is_orphaned(const struct order *order, const struct held *fact)
 {
-	return step_of(fact->type) == STEP_PAYMENT && record_follows_void(order, fact->time_ms);
+	return step_of(fact->type) == STEP_PAYMENT && record_orphans_payment(order, fact->time_ms);
 }
 
-/* A deleted order stays in the index while it holds a later payment, which needs a decision. */
+/* A deleted order stays in the index while it holds a payment that needs a decision. */
 void waiting_update(const struct folding *f)
 {
 	static const struct held_list none;
@@ -50,7 +50,7 @@ void waiting_update(const struct folding *f)
 	const struct held_list *indexed = expiring;
 
 	for (uint32_t i = 0; indexed == &none && i < order->internal.held.count; i++)
-		if (waiting_payment_follows_void(order, &order->internal.held.items[i]))
+		if (waiting_payment_is_orphaned(order, &order->internal.held.items[i]))
 			indexed = &order->internal.held;
 	set_due(order, expiring);
 	held_index(f->out, STR(WAITING_ORDERS_KEY), order->order_id, indexed);

@@ -49,7 +49,7 @@ void waiting_set_due(struct order *);
 void waiting_update(const struct folding *);
 /* Does so if an event has deleted or restored the order. The flag is from before that event. */
 void waiting_follow_deletion(const struct folding *, bool held_indefinitely);
-/* Returns true if the held event is a payment that is dated after the deletion of its order. */
-bool waiting_payment_follows_void(const struct order *, const struct held *);
+/* Returns true if the held event is a payment that the void of its order does not cover. */
+bool waiting_payment_is_orphaned(const struct order *, const struct held *);
 
 #endif

@@ -110,7 +110,8 @@ static const char *const advice[REASON_COUNT] = {
 	[REASON_ID_CONFLICT] =
 		"Give each event a unique `id`, and never change an event that was sent.",
 	[REASON_PAYMENT_CONFLICT] = "Check which version is correct. If the stored payment is "
-				    "wrong, void it with `payment.voided`.",
+				    "wrong, void it with `payment.voided`. If it was voided, send "
+				    "the real payment or refund under a new ID.",
 	[REASON_ORDER_EXISTS] = "Create an order once; change it with `order.amended`.",
 	[REASON_PAYEE_UNKNOWN] =
 		"Correct the `payee_id`, or ask the operator to publish the person.",

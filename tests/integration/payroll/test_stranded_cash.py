@@ -20,7 +20,7 @@ from rig.workers import tallyctl
 
 SEED = int(os.environ.get("TALLY_SEED") or random.randrange(1 << 32))
 RECORDS = [*company(payable_from="2026-03"), plan("sales", 1, 100000),
-           *(person(name, 1) for name in ("ann", "bob", "cy", "eve"))]
+           *(person(name, 1) for name in ("ann", "bob", "cy", "dan", "eve"))]
 
 
 def at(day):
@@ -38,9 +38,9 @@ def order(order_id, seller, day="03-02", as_of=None):
                  currency="CNY", splits=[{"payee_id": seller, "weight": 1}])
 
 
-def payment(order_id, name, as_of="03-05", day="03-05"):
+def payment(order_id, name, as_of="03-05", day="03-05", amount=100_00):
     return event("payment.collected", order_id, day, as_of, payment_id=f"pay-{name}",
-                 amount=100_00, currency="CNY")
+                 amount=amount, currency="CNY")
 
 
 def refund(order_id, name, as_of="03-07", day="03-07", amount=40_00):
@@ -77,12 +77,15 @@ def send_cash_that_needs_no_decision(place):
          order("both", "eve"), payment("both", "a"), refund("both", "a"),
          order("plain", "eve"), payment("plain", "b", None), refund("plain", "b", None),
          order("corrected", "eve"), payment("corrected", "c"), refund("corrected", "c"),
-         order("gone", "eve"), payment("gone", "d"), refund("gone", "d"), delete("gone"),
+         order("gone", "eve"), payment("gone", "d"), refund("gone", "d"),
+         event("order.voided", "gone", "03-10", None, reason="a test"),
+         event("order.created", "total", "03-02", "03-05", channel_id="web", amount=100_00,
+               currency="CNY", paid=100_00), delete("total"),
          order("returned", "eve"), delete("returned"), payment("returned", "e", "03-20", "03-20"),
          refund("returned", "e", "03-21", "03-21", 100_00),
          order("from", "eve"), payment("from", "f"), refund("from", "f"), void("from", "f"),
          order("to", "eve"), payment("to", "f", "03-10"), refund("to", "f", "03-10"),
-         delete("unseen"), payment("unseen", "g"))
+         delete("unseen"), payment("unseen", "g"), refund("unseen", "g", amount=100_00))
     send(place, void("both", "a"), void("both", "a", refund_id="ref-a"), void("plain", "b", None),
          void("corrected", "c", None))
     expect_stops(place, "2026-03")
@@ -108,16 +111,49 @@ def check_refunds_of_removed_payments(place):
     expect_stops(place, "2026-03")
 
 
+def check_refunds_after_voids(place):
+    """The refunds of `early` and `after` differ only in their dates. Both arrive after the void."""
+    send(place, order("early-2", "dan"), payment("early-2", "l", None),
+         *(one for name, key in (("early", "l"), ("after", "n"), ("covered", "o"))
+           for one in (order(name, "dan"), payment(name, key, None), void(name, key, None))))
+    send(place, refund("early", "l", None), refund("after", "n", None, "03-12"),
+         refund("covered", "o", None))
+    expect_stops(place, "2026-03", ("refund_orphaned", "early"), ("refund_orphaned", "after"))
+    send(place, refund("early-2", "l", None), void("after", "n", None, refund_id="ref-n"))
+    expect_stops(place, "2026-03")
+
+
+def check_move_under_new_id(place):
+    send(place, order("id-1", "dan"), payment("id-1", "p", None, amount=90_00),
+         refund("id-1", "p", None), void("id-1", "p", None),
+         order("id-2", "dan"), payment("id-2", "q", None, amount=90_00))
+    item = expect_stops(place, "2026-03", ("refund_orphaned", "id-1"))["id-1"]
+    expect("Order id-2 has a payment" in item["message"], True)
+    send(place, refund("id-2", "q", None))
+    expect_stops(place, "2026-03")
+
+
+def check_refunded_double_payment(place):
+    send(place, order("twice", "dan"), *(payment("twice", key, None) for key in "rst"),
+         refund("twice", "s", None, amount=100_00))
+    expect_stops(place, "2026-03", ("payment_duplicated", "twice"))
+    send(place, refund("twice", "r", None, amount=100_00))
+    expect_stops(place, "2026-03")
+
+
 def check_payments_of_deleted_orders(place):
-    names = ("late", "restored", "never-sent")
-    send(place, order("late", "ann"), order("restored", "ann"), *map(delete, names),
-         *(payment(name, name, "03-25", "03-25") for name in names))
-    items = expect_stops(place, "2026-03", *(("payment_after_deletion", name) for name in names))
+    late, early = ("late", "restored", "never-sent"), ("deposit", "unsent-deposit")
+    names = late + early
+    send(place, *(order(name, "ann") for name in ("late", "restored", "deposit")),
+         *map(delete, names), *(payment(name, name, "03-25", "03-25") for name in late),
+         *(payment(name, name, None) for name in early))
+    items = expect_stops(place, "2026-03", *(("payment_orphaned", name) for name in names))
     expect({one["amount"] for one in items.values()}, {100_00})
     listed = ctl.answer(place, "items")["items"]
     expect(sorted(one["subject"] for one in listed if one["blocks"]), sorted(names))
     send(place, order("right", "ann"), payment("right", "late", "03-26", "03-25"),
-         order("restored", "ann", as_of="03-26"), void("never-sent", "never-sent", "03-26"))
+         order("restored", "ann", as_of="03-26"), void("never-sent", "never-sent", "03-26"),
+         *(void(name, name, None) for name in early))
     expect_stops(place, "2026-03")
 
 
@@ -166,11 +202,14 @@ def test():
         with fleet:
             send_cash_that_needs_no_decision(place)
             check_refunds_of_removed_payments(place)
+            check_refunds_after_voids(place)
+            check_move_under_new_id(place)
+            check_refunded_double_payment(place)
             check_payments_of_deleted_orders(place)
             check_renumbered_order(place)
             check_tied_contracts(place)
             expect(settled(close(place, "2026-03")),
-                   {"ann": 20_00, "bob": 18_00, "cy": 10_00, "eve": 6_00})
+                   {"ann": 20_00, "bob": 18_00, "cy": 10_00, "dan": 21_00, "eve": 6_00})
             check_move_after_close(place)
 
 

@@ -43,6 +43,17 @@ struct transfer_copies {
 	bool has_equal_amounts;
 };
 
+/* The payments that have the amount and time of a watched payment. */
+struct equal_payments {
+	struct str key;
+	struct str order_id;
+	unsigned count;
+};
+
+#define VALUE_KEY(transfer)                                                                \
+	str_of((const char *)(int64_t[]){ (transfer)->amount_minor, (transfer)->time_ms }, \
+	       2 * sizeof(int64_t))
+
 struct other_day {
 	struct str name;
 	int64_t start_ms;
@@ -54,7 +65,8 @@ struct moved_transfers moved_transfers_start(struct closing *c)
 
 	return (struct moved_transfers){ c, ID_MAP(struct transfer_copies, arena),
 		                         ID_MAP(struct transfer_source, arena),
-		                         .other_days = ID_MAP(struct other_day, arena) };
+		                         .other_days = ID_MAP(struct other_day, arena),
+		                         .by_value = ID_MAP(struct equal_payments, arena) };
 }
 
 /* ---- collecting ---- */
@@ -154,6 +166,17 @@ void moved_transfers_watch(struct moved_transfers *m, const struct sent_transfer
 		add_day(m, sent->time_ms);
 }
 
+void moved_transfers_watch_value(struct moved_transfers *m, const struct sent_transfer *sent)
+{
+	id_map_intern(&m->by_value, VALUE_KEY(sent));
+}
+
+static struct equal_payments *watched_value(const struct moved_transfers *m,
+                                            const struct transfer *transfer)
+{
+	return transfer->is_refund ? NULL : id_map_find(&m->by_value, VALUE_KEY(transfer));
+}
+
 /* Such an order can be a copy, of which only the contract was deleted. */
 static bool has_deleted_contract(const struct order *order)
 {
@@ -189,6 +212,10 @@ static void add_part(struct moved_transfers *m, const struct order *order, struc
 	    (!transfer.is_refund && payment->refunded_minor >= payment->amount_minor))
 		return;
 	key = key_of(source, &transfer, buffer);
+	if (only_known && watched_value(m, &transfer)) {
+		id_map_intern(&m->by_id, key);
+		id_map_intern(&m->sources, str_of(key.ptr, SOURCE_KEY_BYTES));
+	}
 	copies = only_known ? id_map_find(&m->by_id, key) : id_map_intern(&m->by_id, key);
 	if (copies && copies->first_order_id.ptr) {
 		add_copy(copies, order->order_id, &transfer, m->by_id.arena);
@@ -319,6 +346,26 @@ static void count_copies(const struct moved_transfers *m)
 	}
 }
 
+static void count_equal_payments(const struct moved_transfers *m)
+{
+	FOR_EACH_IN_MAP (const struct transfer_copies, copies, m->by_id) {
+		struct equal_payments *equal = watched_value(m, &copies->first);
+
+		if (!equal || !copies->first_order_id.ptr || copies->other_order_ids.count)
+			continue;
+		equal->order_id = copies->first_order_id;
+		equal->count++;
+	}
+}
+
+struct str moved_transfers_find_equal(const struct moved_transfers *m,
+                                      const struct sent_transfer *sent)
+{
+	const struct equal_payments *equal = id_map_find(&m->by_value, VALUE_KEY(sent));
+
+	return equal && equal->count == 1 ? equal->order_id : str_of(NULL, 0);
+}
+
 /* An undecided item must not depend on the payments of the following months. */
 static bool was_left_open(const struct closing *c, const struct transfer_copies *copies)
 {
@@ -357,6 +404,8 @@ struct rc moved_transfers_report(struct moved_transfers *m, const struct fleet *
 		TRY(orders_each_between(m->closing->session, orders, range, add_other_order, m));
 	}
 	count_copies(m);
+	if (m->by_value.count)
+		count_equal_payments(m);
 	FOR_EACH_IN_MAP (const struct transfer_copies, copies, m->by_id) {
 		bool is_moved = has_moved(m, copies);
 

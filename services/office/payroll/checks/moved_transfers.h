@@ -17,6 +17,7 @@ struct moved_transfers {
 	struct id_map by_id, sources;
 	struct id_map
 		other_days; /* A copy can be among the orders of these days outside the month. */
+	struct id_map by_value; /* The watched payments, by amount and time. */
 	unsigned order_count;
 };
 
@@ -47,6 +48,11 @@ void moved_transfers_add_arrival(struct moved_transfers *, int64_t time_ms);
 struct rc moved_transfers_report(struct moved_transfers *, const struct fleet *orders);
 /* Makes the report also search the orders of the transfer's day for its ID. */
 void moved_transfers_watch(struct moved_transfers *, const struct sent_transfer *);
+/* Makes the report also search for a watched payment's amount and time under other IDs. */
+void moved_transfers_watch_value(struct moved_transfers *, const struct sent_transfer *);
+/* After the report, this returns the order of the only payment with that amount and time. The
+ * result is absent if there are several such payments, or none. */
+struct str moved_transfers_find_equal(const struct moved_transfers *, const struct sent_transfer *);
 /* After the report, this adds the orders in which the transfer's ID counts, unless it is reused. */
 void moved_transfers_add_holders(const struct moved_transfers *, const struct sent_transfer *,
                                  struct transfer_holders *);

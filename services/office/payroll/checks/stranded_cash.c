@@ -5,6 +5,7 @@
 
 #include "common/base/message_text.h"
 #include "services/office/corrections/open_items/listed_orders.h"
+#include "services/office/corrections/open_items/unmatched_transfers.h"
 #include "services/office/payroll/close/gate.h"
 #include "services/orders/cash/transfer_source.h"
 #include "services/orders/model/waiting.h"
@@ -15,7 +16,7 @@ struct stranded_transfer {
 	struct sent_transfer payment;
 	struct sent_transfer refund; /* The ID is absent if the payment itself is stranded. */
 	int64_t company_minor;       /* The stranded amount in the company's currency. */
-	bool has_own_version;        /* The refund's source has not deleted its row. */
+	bool outlives_payment;       /* The removal of the payment does not cover the refund. */
 	bool is_removed_with_order;  /* The refund matters only if its payment counts elsewhere. */
 };
 
@@ -58,6 +59,8 @@ static void add_stranded(const struct order_scan *scan, struct stranded_transfer
 	if (stranded.refund.id.ptr) {
 		stranded.refund.id = arena_str(arena, stranded.refund.id);
 		moved_transfers_watch(transfers, &stranded.refund);
+		if (!stranded.is_removed_with_order)
+			moved_transfers_watch_value(transfers, &stranded.payment);
 	}
 	if (order->has_created_ms && order_can_convert(order, own->amount_minor))
 		stranded.company_minor = order_convert(order, own->amount_minor);
@@ -79,10 +82,16 @@ static struct sent_transfer removed_payment(const struct order *order,
 }
 
 /* A void without as_of is a correction, which also covers the refunds' earlier versions. */
-static bool outlives_payment(const struct order_transfer *refund,
+static bool outlives_payment(const struct order *order, const struct order_transfer *refund,
                              const struct order_transfer *payment)
 {
-	return refund->version &&
+	/* A void from before logic version 8 has no time. */
+	int64_t removed_ms =
+		payment->removal ? payment->removal->time_ms : payment->version->as_of_ms;
+
+	if (removed_ms && refund->time_ms > removed_ms)
+		return true;
+	return !order->has_voided_at_ms && refund->version &&
 	       (!payment->removal || refund->version->as_of_ms > payment->removal->time_ms);
 }
 
@@ -96,13 +105,36 @@ static void add_orphaned_refunds(const struct order_scan *scan)
 		struct cash_part refund = { TRANSFER_PART_OF(t), .refund_id = t->refund_id };
 
 		if (payment)
-			add_stranded(scan,
-			             (struct stranded_transfer){
-					     .payment = removed_payment(order, payment),
-					     .refund = sent_transfer_of(order, refund),
-					     .has_own_version = !order->has_voided_at_ms &&
-			                                        outlives_payment(t, payment) });
+			add_stranded(scan, (struct stranded_transfer){
+						   .payment = removed_payment(order, payment),
+						   .refund = sent_transfer_of(order, refund),
+						   .outlives_payment =
+							   outlives_payment(order, t, payment) });
 	}
+}
+
+/* The cash that an order's own row has stated as a total is deleted with that row. */
+static bool is_orphaned(const struct order *order, const struct order_payment *payment)
+{
+	bool is_total = transfer_id_is_level(payment->payment_id) ||
+	                transfer_id_is_inferred(payment->payment_id, str_of(NULL, 0));
+
+	return payment->refunded_minor < payment->amount_minor &&
+	       record_orphans_payment(order, payment->time_ms) &&
+	       (!is_total || payment->time_ms > order->voided_at_ms);
+}
+
+/* The voids and refunds of a held payment are held too. */
+static bool held_payment_stands(const struct order *order, const struct held *payment)
+{
+	int64_t rest_minor = payment->amount_minor;
+
+	FOR_EACH (const struct held, held, order->internal.held)
+		if (step_of(held->type) == STEP_REFUND &&
+		    str_eq(held->payment_id, payment->payment_id) &&
+		    !order_voids_transfer(order, held))
+			rest_minor -= held->amount_minor;
+	return rest_minor > 0 && !order_voids_transfer(order, payment);
 }
 
 static void add_cash_of_deleted_order(const struct order_scan *scan)
@@ -117,7 +149,7 @@ static void add_cash_of_deleted_order(const struct order_scan *scan)
 				sent_transfer_of(order, (struct cash_part){ TRANSFER_PART_OF(p) })
 		};
 
-		if (p->refunded_minor < p->amount_minor && record_follows_void(order, p->time_ms))
+		if (is_orphaned(order, p))
 			add_stranded(scan, stranded);
 		FOR_EACH (const struct order_refund, r, order->refunds) {
 			if (!str_eq(r->payment_id, p->payment_id))
@@ -132,7 +164,7 @@ static void add_cash_of_deleted_order(const struct order_scan *scan)
 	FOR_EACH (const struct held, held, order->internal.held) {
 		struct stranded_transfer stranded = { 0 };
 
-		if (!waiting_payment_follows_void(order, held))
+		if (!waiting_payment_is_orphaned(order, held) || !held_payment_stands(order, held))
 			continue;
 		stranded.payment =
 			sent_transfer_of(order, (struct cash_part){ TRANSFER_PART_OF(held) });
@@ -186,6 +218,7 @@ struct successor_search {
 	struct open_item item;
 	struct str payment_order_id; /* If present, this order counts the payment. */
 	bool refund_counts;
+	bool ignores_id; /* The search compares only the payment's amount and time. */
 };
 
 static bool is_same_transfer(const struct successor_search *search, const struct order *order,
@@ -206,7 +239,7 @@ static const struct order_payment *find_payment(const struct successor_search *s
 	const struct sent_transfer *sent = &search->stranded->payment;
 
 	FOR_EACH (const struct order_payment, p, order->payments)
-		if ((is_own_order || str_eq(p->payment_id, sent->id)) &&
+		if ((is_own_order || search->ignores_id || str_eq(p->payment_id, sent->id)) &&
 		    is_same_transfer(search, order, sent, p->amount_minor, p->time_ms))
 			return p;
 	return NULL;
@@ -258,6 +291,16 @@ static struct str describe_refund(const struct successor_search *search)
 {
 	const struct stranded_transfer *s = search->stranded;
 
+	if (search->ignores_id && search->payment_order_id.ptr)
+		return message_printf(
+			search->arena,
+			"Refund %.*s of order %.*s no longer counts, because its payment %.*s was "
+			"voided. Order %.*s has a payment with the same amount and time. If that "
+		        "is "
+			"the same payment, send the refund again for it. Otherwise, accept this "
+		        "item.",
+			STR_ARG(s->refund.id), STR_ARG(s->order_id), STR_ARG(s->payment.id),
+			STR_ARG(search->payment_order_id));
 	if (search->payment_order_id.ptr)
 		return message_printf(
 			search->arena,
@@ -300,14 +343,14 @@ static void add_item(struct closing *c, const struct successor_search *search)
 	}
 	/* The money can belong to any order, so the item has no payees whom a hold could cover. */
 	LIST_APPEND(arena, item.order_ids, s->order_id);
+	item.only_informs = !cash_rules_of(&c->snapshot->reference).counts_cash;
 	item.message = message_printf(
 		arena,
-		"Payment %.*s is dated after the deletion of its order %.*s, and counts nowhere. "
-		"Send the payment for the right order, or restore the deleted order. If the "
-	        "payment "
-		"was a mistake, send payment.voided.",
+		"Payment %.*s counts nowhere, because its order %.*s was deleted. If the payment "
+		"belongs to another order, send it for that order, and send payment.voided for the "
+		"old copy. If it was a mistake, only void it. Otherwise, restore the order.",
 		STR_ARG(s->payment.id), STR_ARG(s->order_id));
-	closing_add_item(c, CLOSE_PAYMENT_AFTER_DELETION, item);
+	closing_add_item(c, CLOSE_PAYMENT_ORPHANED, item);
 }
 
 static bool needs_decision(const struct successor_search *search)
@@ -315,7 +358,23 @@ static bool needs_decision(const struct successor_search *search)
 	if (!search->stranded->refund.id.ptr)
 		return !search->payment_order_id.ptr;
 	return !search->refund_counts &&
-	       (search->payment_order_id.ptr || search->stranded->has_own_version);
+	       (search->payment_order_id.ptr || search->stranded->outlives_payment);
+}
+
+/* A voided payment can have moved to another order under a new ID. */
+static struct rc search_equal_payment(const struct stranded_cash *cash,
+                                      struct successor_search *search)
+{
+	const struct stranded_transfer *s = search->stranded;
+	struct str order_id = moved_transfers_find_equal(cash->transfers, &s->payment);
+
+	if (!order_id.ptr || !s->refund.id.ptr || s->is_removed_with_order ||
+	    search->payment_order_id.ptr)
+		return OK;
+	search->ignores_id = true;
+	return listed_orders_each(cash->transfers->closing->session,
+	                          (struct str_list){ .items = &order_id, .count = 1 }, search_order,
+	                          search);
 }
 
 struct rc stranded_cash_report(const struct stranded_cash *cash)
@@ -336,6 +395,7 @@ struct rc stranded_cash_report(const struct stranded_cash *cash)
 		search.unique_holders = holders.with_unique_id;
 		SORT(holders.order_ids, id_map_by_id);
 		TRY(listed_orders_each(c->session, holders.order_ids, search_order, &search));
+		TRY(search_equal_payment(cash, &search));
 		if (needs_decision(&search))
 			add_item(c, &search);
 	}

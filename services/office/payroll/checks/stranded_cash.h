@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Finds payments and refunds that were never deleted, but count nowhere: a refund that was removed
- * together with its payment or order, and a payment that is dated after the deletion of its order.
+ * together with its payment or order, and a payment that its order's void does not cover.
  *
  * Such a transfer needs no decision if it counts in another order, which moved_transfers.h finds.
  * The rules are in docs/reference/rules/versions.md. Memory and errors follow session.h.
