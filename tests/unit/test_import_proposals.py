@@ -271,6 +271,18 @@ def a_campaign_list_may_be_empty(im):
          f"{result}")
 
 
+def receipts_for_invoices_are_payments(im):
+    for data, *wanted in (
+            ("Receipt No,Receipt Date,Invoice No,Amount\nR1,2020-03-09,I1,100",
+             "[payments]", "payment_id = {Receipt No}", "order_id = {Invoice No}"),
+            ("Receipt #,Invoice Date,Receipt Date,Invoice,Amount\nR1,2020-03-02,2020-03-09,I1,100",
+             "[payments]", "time = {Receipt Date}"),
+            ("Receipt No,Date,Order No,Employee,Amount\nR1,2020-03-09,I1,Bo,100", "[orders]"),
+            ("Receipt No,Date,Amount\nR1,2020-03-09,100", "[orders]")):
+        mapping = im.run(None, data=data, status=None)["proposed_mapping"]
+        must(all(line in mapping for line in wanted), f"{data}: {mapping}")
+
+
 if __name__ == "__main__":
     sys.exit(run_offline((
         ordinary_files_need_no_help,
@@ -289,4 +301,5 @@ if __name__ == "__main__":
         a_net_amount_is_not_the_tax,
         tax_is_checked_under_other_headings,
         a_campaign_list_may_be_empty,
+        receipts_for_invoices_are_payments,
     )))

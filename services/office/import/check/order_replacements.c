@@ -177,8 +177,8 @@ struct rc order_replacements_check(const struct order_replacements *orders,
 		return rc_fail(RC_DATA,
 		               "nothing was imported: the files would replace %u of the stored "
 		               "orders (%s), but have a new layout; pass --answer "
-		               "stored_orders=replace for corrections, or stored_orders=credit for "
-		               "credit notes",
+		               "stored_orders=replace for corrections, stored_orders=credit for "
+		               "credit notes, or document=payments for payments",
 		               evidence->changed, evidence->example.ptr);
 	if (evidence == &orders->unrecorded)
 		problem = message_printf(
@@ -200,7 +200,7 @@ struct rc order_replacements_check(const struct order_replacements *orders,
 	question = &proposal->review[proposal->review_count - 1];
 	return rc_fail(RC_DATA,
 	               "nothing was imported: %s; pass --answer stored_orders=replace "
-	               "for corrections or repetitions, stored_orders=%s for credit notes, or "
-	               "stored_orders=%s for further sales",
+	               "for corrections or repetitions, stored_orders=%s for credit notes, "
+	               "stored_orders=%s for further sales, or document=payments for payments",
 	               problem.ptr, question->choices[1].key.ptr, question->choices[2].key.ptr);
 }

@@ -38,6 +38,16 @@ static void put_kpis(struct draft *d)
 		draft_put(d, "scope", draft_use(d, draft_column_of(d, draft_ask(d))));
 }
 
+/* A list of receipts can also have the date of each invoice. */
+static const char *transfer_dates(const struct draft *d, bool are_refunds)
+{
+	const char *list = first_list(d, are_refunds ? "refunded_at" : "paid_at", "time");
+
+	if (are_refunds || strcmp(list, "time") != 0 || !draft_has(d, "time"))
+		return list;
+	return first_list(d, "likely_receipt_date", list);
+}
+
 /* A transfer that has failed since the last export is removed by importing it with no amount. */
 static void put_transfers(struct draft *d)
 {
@@ -53,9 +63,7 @@ static void put_transfers(struct draft *d)
 	draft_put_optional(d, fields);
 	if (are_refunds || draft_has(d, "order_id") || !customer_is_known(d))
 		order = draft_put_required(d, "order_id", "order_id", COLUMN_TEXT);
-	time = draft_put_required(d, "time",
-	                          first_list(d, are_refunds ? "refunded_at" : "paid_at", "time"),
-	                          COLUMN_DATE);
+	time = draft_put_required(d, "time", transfer_dates(d, are_refunds), COLUMN_DATE);
 	put_money(d, "amount", first_list(d, are_refunds ? "refunded" : "paid_amount", "amount"));
 	draft_put_optional(d, "currency");
 	statuses = statuses_find(d);
@@ -223,6 +231,18 @@ static bool lists_addresses(const struct draft *d)
 	       (mentions_consent || !has_numbers);
 }
 
+/* A till's receipts are sales, but they name a seller or a product instead of an invoice. A layout
+ * that has been imported as sales keeps that meaning. */
+static bool lists_receipts(const struct draft *d)
+{
+	unsigned receipt = draft_likely(d, "payment_id"), order = draft_find(d, "order_id");
+
+	return receipt != NO_COLUMN && order != NO_COLUMN && order != receipt &&
+	       !draft_has(d, "payee_id") && draft_likely(d, "payee_id") == NO_COLUMN &&
+	       !answer_find(d->answers, STR("seller")).ptr && !draft_has(d, "product_id") &&
+	       !draft_mapping_has(d->basis.earlier_mapping, "[orders]");
+}
+
 static enum document_kind recognize(const struct draft *d)
 {
 	bool has_seller = draft_has(d, "payee_id"), has_order = draft_has(d, "order_id");
@@ -239,7 +259,8 @@ static enum document_kind recognize(const struct draft *d)
 		return DOCUMENT_KPIS;
 	if (draft_has(d, "refund_id") && !has_seller)
 		return DOCUMENT_REFUNDS;
-	if (draft_has(d, "payment_id") && !has_seller && !draft_has(d, "product_id"))
+	if ((draft_has(d, "payment_id") && !has_seller && !draft_has(d, "product_id")) ||
+	    lists_receipts(d))
 		return DOCUMENT_PAYMENTS;
 	if (!has_order && draft_likely(d, "credit_note") != NO_COLUMN)
 		return DOCUMENT_CREDIT_NOTES;
@@ -279,6 +300,8 @@ static bool is_evident(const struct draft *d, enum document_kind kind)
 		return lists_opt_outs(d);
 	if (kind == DOCUMENT_CREDIT_NOTES)
 		return draft_has(d, "credited_order_id");
+	if (kind == DOCUMENT_PAYMENTS)
+		return draft_has(d, "payment_id");
 	if (kind != DOCUMENT_SALES)
 		return kind != DOCUMENT_VISITS;
 	return draft_has(d, "stage") ||
