@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Files that add to earlier imports raise no doubt, but a complete export reveals a deletion."""
 import re
+from collections import Counter
 from datetime import date, timedelta
 from random import Random
 
@@ -21,7 +22,7 @@ def must_have_no_doubt(im, result):
 
 def must_lack(result, *order_ids):
     found = [*(one["order_id"] for one in result["missing_orders"]),
-             *re.findall(r"lack or exclude order (\S+)", result["stderr"])]
+             *re.findall(r"lack or exclude \w+ (\S+)", result["stderr"])]
     must(sorted(found) == sorted(order_ids), f"expected {order_ids}: {result}")
 
 
@@ -77,11 +78,49 @@ def random_updates_lack_nothing(im):
             must_have_no_doubt(im, im.run(mapping, "--yes", data=update))
 
 
+def random_deletions_are_found_in_separate_files(im):
+    """One source has a file for each kind. Each row changes its payee's pay by a known amount."""
+    random, covers = Random(seed()), ("--covers", "2020-09")
+
+    def rows(template, payee, pay, count=5):
+        return {template.format(n=n, day=f"2020-09-{random.randint(2, 28):02}"): (payee, pay)
+                for n in range(count)}
+
+    files = {
+        ("orders", "order_id,time,payee_id,amount"):
+            rows("a{n},2020-09-01,Ana,900", "Ana", 0) | rows("b{n},2020-09-01,Bo,900", "Bo", 90),
+        ("payments", "payment_id,order_id,time,amount"):
+            rows("p{n},a{n},2020-09-01,500", "Ana", 50) | rows("q{n},a{n},{day},100", "Ana", 10),
+        ("refunds", "refund_id,order_id,time,amount,payment_id"):
+            rows("r{n},a{n},{day},30,p{n}", "Ana", -3),
+        ("credit_notes", "order_id,time,payee_id,amount,credited_order_id"):
+            rows("c{n},{day},Bo,20,b{n}", "Bo", -2) | rows("d{n},{day},Bo,40,", "Bo", -4, 2),
+    }
+
+    def arguments(key):
+        return "source = separate\n" + section(*key), {"data": table(key[1], *files[key])}
+
+    for key in files:
+        mapping, data = arguments(key)
+        im.run(mapping, "--yes", **data)
+    for key in random.sample(2 * list(files), 2 * len(files)):
+        deletable = [row for row in files[key] if row[0] in "qrcd"]
+        deleted = random.sample(deletable, min(len(deletable), random.randint(1, 2)))
+        wanted = Counter()
+        for row in deleted:
+            payee, pay = files[key].pop(row)
+            wanted[payee] -= pay
+        mapping, data = arguments(key)
+        must_lack(im.run(mapping, *covers, **data), *(row.split(",")[0] for row in deleted))
+        im.applies(mapping, dict(wanted), *covers, "--missing", "void", **data)
+
+
 def test():
     run_scenarios("import-updates", ("orders", "commissions", "scoreboard"), (
         single_rows_lack_nothing,
         linked_credit_notes_need_only_their_link,
         random_updates_lack_nothing,
+        random_deletions_are_found_in_separate_files,
     ))
 
 

@@ -17,9 +17,13 @@ void coverage_add_row(struct coverage *coverage, const struct row *row, int64_t 
 		coverage->first = end;
 	if (at_ms > coverage->last.at_ms)
 		coverage->last = end;
-	if (row_is_header(row) && !row->link->is_credit)
-		*(row->record->credit_note ? &coverage->has_credit_notes : &coverage->has_sales) =
-			true;
+	if (!row_is_header(row))
+		return;
+	/* An export of credit notes lists them whether or not they name their sale. */
+	if (row->link->is_credit || row->record->credit_note)
+		coverage->has_credit_notes = true;
+	else
+		coverage->has_sales = true;
 }
 
 static int64_t day_start_ms(struct coverage_end end, const struct zone *zone, int32_t day)

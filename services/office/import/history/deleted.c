@@ -35,6 +35,7 @@ struct absent_transfer {
 	struct absent_transfer *next;
 	struct logged_transfer logged;
 	struct absence absence;
+	enum transfer_kind listed_as; /* A negative row of payments is stored as a refund. */
 	bool is_removed;
 };
 
@@ -51,7 +52,8 @@ struct deletions {
 	struct day_range order_file_days;
 	struct id_map in_files, orders, sellers;
 	struct reexports reexports;
-	bool repeats_transfers;
+	struct transfer_update update;
+	bool repeats_transfers, has_negative_payments;
 };
 
 /* ---- the files ---- */
@@ -62,10 +64,13 @@ static bool maps_in_header(const struct source *source, enum import_field field)
 	        FIELD_BIT(field)) != 0;
 }
 
+/* The bindings omit the reading of negative payments as refunds, which lists no other refunds. */
 static bool lists(const struct source *source, enum transfer_kind kind)
 {
-	return source->mapped[transfer_sections[kind]] ||
-	       (kind == TRANSFER_CREDIT && maps_in_header(source, FLD_CREDITED_ORDER_ID));
+	for (unsigned i = 0; i < source->binding_count; i++)
+		if (source->bindings[i]->section->kind == transfer_sections[kind])
+			return true;
+	return kind == TRANSFER_CREDIT && maps_in_header(source, FLD_CREDITED_ORDER_ID);
 }
 
 void deletions_forget_events(struct deletions *d)
@@ -100,12 +105,17 @@ static struct str transfer_key(enum transfer_kind kind, struct str order_id, str
 	                    STR_ARG(name));
 }
 
-static void add_transfer_row(struct deletions *d, const struct row *row, enum transfer_kind kind)
+static void add_transfer_row(struct deletions *d, const struct row *row, enum transfer_kind kind,
+                             int32_t day)
 {
 	const struct row_value *id =
 		row->values[kind == TRANSFER_REFUND ? FLD_REFUND_ID : FLD_PAYMENT_ID];
+	bool is_negative_payment = kind == TRANSFER_REFUND && !lists(row_file(row), kind);
+	struct listing *listing = &d->listings[is_negative_payment ? TRANSFER_PAYMENT : kind];
 
-	d->listings[kind].is_by_own_date |=
+	d->has_negative_payments |= is_negative_payment;
+	day_range_add(&listing->days, day);
+	listing->is_by_own_date |=
 		!row_file(row)->mapped[SECTION_ORDERS] || !row->record->has_header;
 	if (id)
 		id_map_get(&d->in_files,
@@ -120,6 +130,7 @@ void deletions_add_row(struct deletions *d, const struct row *row, int64_t at_ms
 	for (struct str rest = value_text(row->values[FLD_PAYEE_ID]); rest.len;)
 		id_map_intern(&d->sellers, sellers_find(row->input, seller_next(&rest).name));
 	update_files_add_row(d->baseline, row, at_ms);
+	transfer_update_add_row(&d->update, row, at_ms);
 	if (!at_ms)
 		return;
 	coverage_add_row(&d->baseline->coverage, row, at_ms);
@@ -133,10 +144,8 @@ void deletions_add_row(struct deletions *d, const struct row *row, int64_t at_ms
 	for (enum transfer_kind kind = 0; kind < TRANSFER_KINDS; kind++) {
 		if (lists(source, kind))
 			day_range_add(&d->listings[kind].file_days, day);
-		if (row_section(row) != transfer_sections[kind])
-			continue;
-		day_range_add(&d->listings[kind].days, day);
-		add_transfer_row(d, row, kind);
+		if (row_section(row) == transfer_sections[kind])
+			add_transfer_row(d, row, kind, day);
 	}
 }
 
@@ -200,63 +209,94 @@ static bool is_much_larger(const struct deletions *d, const struct past_export *
 	return past->omitted > 2 * d->baseline->input->rows + OMITTED_MARGIN;
 }
 
-/* Removes the transfers that an event supersedes. Returns the import that first sent the event's
+/* Removes the transfers that an event supersedes. Returns the first version of the event's
  * transfer, or NULL. */
-static struct past_export *supersede(struct tracked_order *order,
-                                     const struct logged_transfer *logged)
+static const struct absent_transfer *supersede(struct tracked_order *order,
+                                               const struct logged_transfer *logged)
 {
-	struct past_export *origin = NULL;
+	const struct absent_transfer *first = NULL;
 
 	for (struct absent_transfer *t = order ? order->transfers : NULL; t; t = t->next) {
 		if (t->logged.kind == logged->kind &&
 		    str_eq(transfer_name(&t->logged), transfer_name(logged)))
-			origin = t->absence.origin;
+			first = t;
 		if (transfer_supersedes(logged, &t->logged)) {
 			t->is_removed = true;
 			set_omitted(&t->absence, false);
 		}
 	}
-	return origin;
+	return first;
+}
+
+/* Returns the kind of rows from which the transfer was imported. If its import did not record its
+ * sections, the current files are the only evidence. */
+static enum transfer_kind listed_kind(const struct deletions *d, const struct message *message,
+                                      const struct logged_transfer *logged)
+{
+	unsigned sections;
+
+	if (logged->kind != TRANSFER_REFUND)
+		return logged->kind;
+	sections = order_log_sections(message);
+	if (!sections && d->has_negative_payments && !d->listings[TRANSFER_REFUND].is_mapped)
+		return TRANSFER_PAYMENT;
+	return (sections & 1U << SECTION_PAYMENTS) && !(sections & 1U << SECTION_REFUNDS)
+	               ? TRANSFER_PAYMENT
+	               : TRANSFER_REFUND;
+}
+
+static void track_transfer(struct deletions *d, struct str order_id,
+                           struct absent_transfer transfer)
+{
+	struct tracked_order *order = id_map_intern(&d->orders, order_id);
+
+	transfer.next = order->transfers;
+	transfer.logged.id = arena_str(d->orders.arena, transfer.logged.id);
+	transfer.logged.payment_id = arena_str(d->orders.arena, transfer.logged.payment_id);
+	transfer.logged.currency = arena_str(d->orders.arena, transfer.logged.currency);
+	order->transfers = ARENA_COPY(d->orders.arena, transfer);
 }
 
 static void add_transfer(struct deletions *d, const struct message *message,
                          const struct event *event, const struct logged_transfer *logged)
 {
 	struct str order_id = *(const struct str *)event->data;
-	struct tracked_order *order = id_map_find(&d->orders, order_id);
-	const struct listing *listing = &d->listings[logged->kind];
+	const struct absent_transfer *first = supersede(id_map_find(&d->orders, order_id), logged);
+	enum transfer_kind listed_as = first ? first->listed_as : listed_kind(d, message, logged);
 	struct import_input *input = d->baseline->input;
-	struct absence absence = { .origin = supersede(order, logged),
+	struct absence absence = { .origin = first ? first->absence.origin : NULL,
 		                   .at_ms = logged->at_ms,
 		                   .day = zone_day(input->context->zone, logged->at_ms) };
 	const struct import_record *record = index_find(input, RECORD_ORDER, order_id);
-	struct absent_transfer transfer;
+	struct absent_transfer transfer = { .logged = *logged, .listed_as = listed_as };
 
 	if (!logged->amount_minor || !str_eq(event->source, input->event_source) ||
-	    transfer_is_inferred(logged) || !(listing->is_mapped || is_excluded_credit(d, logged)))
+	    transfer_is_inferred(logged))
 		return;
+	if (!d->listings[listed_as].is_mapped && !is_excluded_credit(d, logged)) {
+		/* Correcting a payment sends its refunds again, which must not make them its rows. */
+		transfer.is_removed = true;
+		if (logged->kind == TRANSFER_REFUND && (d->listings[TRANSFER_PAYMENT].is_mapped ||
+		                                        d->listings[TRANSFER_REFUND].is_mapped))
+			track_transfer(d, order_id, transfer);
+		return;
+	}
 	if (!absence.origin)
 		absence.origin = reexports_add(&d->reexports, message, absence.day);
 	if (is_in_files(d, order_id, logged)) {
 		absence.origin->repeated++;
 		d->repeats_transfers = true;
+		transfer_update_add_event(&d->update, d->baseline, message);
 		return;
 	}
 	/* The transfers of an order in the files do not show that the files are only an extract. */
-	set_omitted(&absence, !covers(d, logged->kind, record, &absence) &&
+	set_omitted(&absence, !covers(d, listed_as, record, &absence) &&
 	                              !(record && (record->has_header || record->filtered)) &&
 	                              !is_excluded_credit(d, logged));
 	if (absence.is_counted && !record && is_much_larger(d, absence.origin))
 		return;
-	order = id_map_intern(&d->orders, order_id);
-	transfer = (struct absent_transfer){
-		.next = order->transfers,
-		.logged = { .kind = logged->kind,
-		            .id = arena_str(d->orders.arena, logged->id),
-		            .payment_id = arena_str(d->orders.arena, logged->payment_id) },
-		.absence = absence,
-	};
-	order->transfers = ARENA_COPY(d->orders.arena, transfer);
+	transfer.absence = absence;
+	track_transfer(d, order_id, transfer);
 }
 
 static bool may_share_seller(const struct deletions *d, struct order_created_split_list splits)
@@ -347,7 +387,7 @@ static bool has_moved(const struct order_baseline *order, const struct logged_tr
 static bool is_earlier_instalment(const struct deletions *d, const struct import_record *order,
                                   const struct absent_transfer *transfer)
 {
-	enum transfer_kind kind = transfer->logged.kind;
+	enum transfer_kind kind = transfer->listed_as;
 
 	if (d->repeats_transfers || transfer->absence.day >= d->listings[kind].days.first)
 		return false;
@@ -376,13 +416,13 @@ static bool is_expected(const struct deletions *d, const struct import_record *o
                         const struct absent_transfer *transfer)
 {
 	struct import_input *input = d->baseline->input;
-	const struct listing *listing = &d->listings[transfer->logged.kind];
+	const struct listing *listing = &d->listings[transfer->listed_as];
 	const struct absence *absence = &transfer->absence;
 	bool has_order = order && order->has_header;
 
 	if (is_excluded_credit(d, &transfer->logged))
 		return true;
-	if (covers(d, transfer->logged.kind, order, absence))
+	if (covers(d, transfer->listed_as, order, absence))
 		return missing_is_requested(input) ||
 		       coverage_contains(&d->baseline->coverage, input, absence->at_ms);
 	if (!looks_beyond_dates(input) || (has_order && is_earlier_instalment(d, order, transfer)))
@@ -409,7 +449,8 @@ static bool apply_policy(struct import_input *input, struct str description, int
 	return false;
 }
 
-static void resolve_transfers(const struct deletions *d, const struct tracked_order *order)
+static void resolve_transfers(const struct deletions *d, const struct tracked_order *order,
+                              bool is_update)
 {
 	struct baseline *baseline = d->baseline;
 
@@ -417,7 +458,7 @@ static void resolve_transfers(const struct deletions *d, const struct tracked_or
 		const struct import_record *record =
 			index_find(baseline->input, RECORD_ORDER, order->id);
 		enum transfer_kind kind = t->logged.kind;
-		bool is_covered = covers(d, kind, record, &t->absence);
+		bool is_covered = covers(d, t->listed_as, record, &t->absence);
 		struct str name = transfer_name(&t->logged), description;
 
 		if (t->is_removed ||
@@ -429,8 +470,10 @@ static void resolve_transfers(const struct deletions *d, const struct tracked_or
 		if (!is_expected(d, record, t))
 			continue;
 		if (is_covered && record && record->first && !is_excluded_credit(d, &t->logged))
-			identity_add_missing(baseline, transfer_sections[kind], description,
+			identity_add_missing(baseline, transfer_sections[t->listed_as], description,
 			                     t->absence.day);
+		if (is_update && !transfer_update_equals(&d->update, baseline, &t->logged))
+			continue;
 		if (apply_policy(baseline->input, description, t->absence.day, is_covered))
 			moves_remove(baseline, index_get(baseline->input, RECORD_ORDER, order->id),
 			             kind, name);
@@ -439,7 +482,26 @@ static void resolve_transfers(const struct deletions *d, const struct tracked_or
 	}
 }
 
-static void resolve_order(const struct deletions *d, const struct tracked_order *order)
+/* One import can read invoices and credit notes from two files, of which only one returns. */
+static bool lacks_file_of(const struct baseline *baseline, const struct past_export *past)
+{
+	unsigned sale_sections = 1U << SECTION_ORDERS | 1U << SECTION_CREDIT_NOTES;
+
+	return (past->sections & sale_sections & ~baseline_sections(baseline)) != 0;
+}
+
+/* The decision about a missing order includes its transfers. Files without sales cannot lack an
+ * order, and a stated period lists each record, because the user may keep the order. */
+static bool is_decided_with_order(const struct baseline *baseline,
+                                  const struct tracked_order *order,
+                                  const struct order_baseline *past)
+{
+	return past->missing && !order->is_cancelled && baseline->coverage.has_sales &&
+	       (!baseline->input->covered_days.exists || missing_voids(baseline->input->mapping));
+}
+
+static void resolve_order(const struct deletions *d, const struct tracked_order *order,
+                          bool updates_transfers)
 {
 	struct baseline *baseline = d->baseline;
 	const struct import_record *record = index_find(baseline->input, RECORD_ORDER, order->id);
@@ -449,19 +511,20 @@ static void resolve_order(const struct deletions *d, const struct tracked_order 
 	struct str description;
 
 	if (record) {
-		past->is_reexported = origin && origin->repeated > origin->lacking;
+		past->is_reexported = origin && origin->repeated > origin->lacking &&
+		                      !lacks_file_of(baseline, origin);
 		past->is_of_other_branch = is_of_other_branch(d, origin);
 	}
 	if ((is_of_other_branch(d, origin) || (origin && baseline->is_update)) &&
 	    (!record || !record->first))
 		return;
 	if (order->is_voided || is_excluded(record) ||
-	    (record && (record->invalid || (past->missing && !order->is_cancelled))))
+	    (record && (record->invalid || is_decided_with_order(baseline, order, past))))
 		return;
 	description =
 		message_printf(baseline->context->batch, "%s %.*s",
 	                       order->is_credit_note ? "credit note" : "order", STR_ARG(order->id));
-	if (absence->is_counted && looks_beyond_dates(baseline->input) &&
+	if (!updates_transfers && absence->is_counted && looks_beyond_dates(baseline->input) &&
 	    reexports_expect(&d->reexports, absence->origin, absence->day, d->order_file_days)) {
 		if (apply_policy(baseline->input, description, absence->day, false)) {
 			record = index_get(baseline->input, RECORD_ORDER, order->id);
@@ -470,16 +533,19 @@ static void resolve_order(const struct deletions *d, const struct tracked_order 
 		}
 		import_assume_for(baseline->context, ASSUMED_MISSING, order->id);
 	}
-	resolve_transfers(d, order);
+	resolve_transfers(d, order, updates_transfers);
 }
 
 void deletions_resolve(const struct deletions *d)
 {
-	unsigned absent_orders = 0;
+	unsigned absent_orders = 0, absent_transfers = 0;
+	bool updates_transfers;
 
 	FOR_EACH_IN_MAP (const struct tracked_order, order, d->orders) {
 		struct past_export *origin = order->absence.origin;
 
+		for (const struct absent_transfer *t = order->transfers; t; t = t->next)
+			absent_transfers += !t->is_removed && !order->is_voided;
 		if (!origin || order->is_voided || order->is_cancelled)
 			continue;
 		absent_orders++;
@@ -493,8 +559,9 @@ void deletions_resolve(const struct deletions *d)
 	if (missing_is_ignored(d->baseline))
 		return;
 	d->baseline->is_update = update_files_recognize(d->baseline, absent_orders);
+	updates_transfers = transfer_update_recognize(&d->update, d->baseline, absent_transfers);
 	FOR_EACH_IN_MAP (const struct tracked_order, order, d->orders) {
 		arena_clear(d->baseline->context->batch);
-		resolve_order(d, order);
+		resolve_order(d, order, updates_transfers);
 	}
 }

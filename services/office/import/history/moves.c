@@ -132,6 +132,13 @@ void moves_add_event(struct moves *moves, struct str order_id, const struct logg
 	add_part(&transfer->stored, part, arena);
 }
 
+bool moves_is_instalment_number(struct str name)
+{
+	int64_t number;
+
+	return str_to_i64(name, &number) && number <= MAX_INSTALMENT_NUMBER;
+}
+
 enum movement { NOT_MOVED, POSSIBLY_MOVED, MOVED };
 
 static enum movement compare(const struct import_input *input, enum transfer_kind kind,
@@ -139,7 +146,7 @@ static enum movement compare(const struct import_input *input, enum transfer_kin
 {
 	money_wide in_files = 0, stored = 0, elsewhere = 0;
 	bool same_day = true, has_new_order = false;
-	int64_t number, elsewhere_ms = 0;
+	int64_t elsewhere_ms = 0;
 
 	for (const struct moved_part *part = transfer->stored; part; part = part->next) {
 		stored += part->micros;
@@ -164,9 +171,7 @@ static enum movement compare(const struct import_input *input, enum transfer_kin
 	if (!elsewhere_ms && kind != TRANSFER_CREDIT &&
 	    mapping_tolerates(input->mapping, POLICY_EXPORTS))
 		return POSSIBLY_MOVED;
-	return same_day && !(str_to_i64(transfer->name, &number) && number <= MAX_INSTALMENT_NUMBER)
-	               ? MOVED
-	               : POSSIBLY_MOVED;
+	return same_day && !moves_is_instalment_number(transfer->name) ? MOVED : POSSIBLY_MOVED;
 }
 
 void moves_remove(struct baseline *baseline, struct import_record *order, enum transfer_kind kind,

@@ -27,5 +27,7 @@ void moves_remove(struct baseline *, struct import_record *order, enum transfer_
                   struct str name);
 /* Adds each moved transfer to `moved_away` in the baseline of its former order. */
 void moves_resolve(struct moves *);
+/* Returns true if the ID is so small that many orders can each have a transfer with it. */
+bool moves_is_instalment_number(struct str name);
 
 #endif

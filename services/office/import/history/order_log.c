@@ -120,6 +120,17 @@ struct day_range order_log_days(const struct message *message)
 	return days;
 }
 
+unsigned order_log_sections(const struct message *message)
+{
+	struct str rest = header_text(message, STR(IMPORT_FILES_HEADER));
+	int64_t sections;
+
+	if (!rest.len)
+		return 0;
+	str_split(&rest, ' ');
+	return str_to_i64(rest, &sections) ? (unsigned)sections : 0;
+}
+
 bool order_log_transfer(const struct event *event, struct logged_transfer *out)
 {
 	const struct payment_collected *payment = event->data;

@@ -66,6 +66,8 @@ const char *import_file_name(const struct import_file *);
 struct run_header order_log_run(const struct message *);
 /* Reads IMPORT_DAYS_HEADER. The range does not exist if the record has no such header. */
 struct day_range order_log_days(const struct message *);
+/* Returns the kinds of sections in IMPORT_FILES_HEADER as bits, or 0 without that header. */
+unsigned order_log_sections(const struct message *);
 /* Returns false if the event has another type. */
 bool order_log_transfer(const struct event *, struct logged_transfer *out);
 /* Returns the ID that the transfer has in the files. */

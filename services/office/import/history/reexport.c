@@ -23,6 +23,7 @@ struct past_export *reexports_add(struct reexports *all, const struct message *m
 		entry->past = arena_zalloc(all->exports.arena, sizeof(*entry->past));
 		entry->past->days = order_log_days(message);
 		entry->past->has_days_header = entry->past->days.exists;
+		entry->past->sections = order_log_sections(message);
 	}
 	day_range_add(&entry->past->days, day);
 	return entry->past;

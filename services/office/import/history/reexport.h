@@ -19,6 +19,7 @@ struct past_export {
 	unsigned lacking; /* These orders are within the files' dates, but absent. */
 	unsigned skipped; /* These absent orders are not older than the files' first order. */
 	unsigned orders;
+	unsigned sections;     /* See order_log_sections(). */
 	bool may_share_seller; /* One of its orders has a seller of the files, or none. */
 };
 

@@ -284,7 +284,7 @@ static void diff_transfer(const struct account *a, struct transfer *t)
 
 	if (t->row && t->amount_minor)
 		diff_add_file_amount(diff, total, t->at_ms, t->amount_minor);
-	if (t->row && t->stored_minor)
+	if (t->stored_minor && (t->row || (diff->past->moved_away && !t->amount_minor)))
 		diff_add_stored_amount(diff, total, t->stored_ms, t->stored_minor);
 	if (diff->exists && transfer_is_changed(a, t))
 		diff_add_change(

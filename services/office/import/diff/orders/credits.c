@@ -75,7 +75,7 @@ bool diff_credit(struct diff *diff, const struct row *row, const struct order *o
 	}
 	if (row && after.amount_minor)
 		diff_add_file_amount(diff, TOTAL_CREDITED, after.at_ms, after.amount_minor);
-	if (row && before.amount_minor)
+	if (before.amount_minor && (row || diff->past->moved_away))
 		diff_add_stored_amount(diff, TOTAL_CREDITED, before.at_ms, before.amount_minor);
 	if (is_stored(diff, &credit, stored) ||
 	    !merge_transfer(diff, row, order, TRANSFER_CREDIT, credit.credit_id, before, after))
