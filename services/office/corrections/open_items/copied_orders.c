@@ -14,15 +14,20 @@ struct order_pair {
 	const struct order_milestone_version *contracts[2];
 };
 
+struct kept_order {
+	struct str order_id;
+	struct order order;
+};
+
 static void keep_order(void *self, const struct order *order)
 {
 	struct id_map *orders = self;
-	struct order *copy;
+	struct kept_order *kept;
 
 	if (order->has_voided_at_ms || !order->internal.milestone_versions.count)
 		return;
-	copy = id_map_intern(orders, order->order_id);
-	record_copy(&order_type, order, copy, orders->arena);
+	kept = id_map_intern(orders, order->order_id);
+	record_copy(&order_type, order, &kept->order, orders->arena);
 }
 
 static bool find_shared_contract(struct order_pair *pair)
@@ -94,10 +99,8 @@ static struct copied_orders describe(const struct order_pair *pair, struct str p
 		arena,
 		"Orders %.*s and %.*s share contract %.*s and payment %.*s, so one order seems to "
 		"count twice. Delete the former order by sending order.voided with the current "
-	        "time "
-		"as as_of. The details identify that order if it is older. If both orders are "
-	        "real, "
-		"delete the contract and the payment from the wrong order instead.",
+		"time as as_of. The details identify that order if it is older. If both orders "
+		"are real, delete the contract and the payment from the wrong order instead.",
 		STR_ARG(pair->orders[0]->order_id), STR_ARG(pair->orders[1]->order_id),
 		STR_ARG(pair->contracts[0]->milestone_id), STR_ARG(payment_id));
 	return copies;
@@ -107,16 +110,15 @@ struct rc copied_orders_find(struct session *session, struct str_list order_ids,
                              struct copied_orders *out)
 {
 	SCOPED_ARENA(scratch, 8192);
-	struct id_map found = ID_MAP(struct order, &scratch);
-	const struct order *orders;
+	struct id_map found = ID_MAP(struct kept_order, &scratch);
+	const struct kept_order *kept;
 
-	static_assert(offsetof(struct order, order_id) == 0, "an item of a map starts with its ID");
 	*out = (struct copied_orders){ 0 };
 	TRY(listed_orders_each(session, order_ids, keep_order, &found));
-	orders = id_map_sort(&found, id_map_by_id);
+	kept = id_map_sort(&found, id_map_by_id);
 	for (unsigned i = 0; i < found.count; i++)
 		for (unsigned n = i + 1; n < found.count; n++) {
-			struct order_pair pair = { .orders = { &orders[i], &orders[n] } };
+			struct order_pair pair = { .orders = { &kept[i].order, &kept[n].order } };
 			const struct order_payment *payment = shared_payment(&pair);
 
 			if (payment && find_shared_contract(&pair)) {

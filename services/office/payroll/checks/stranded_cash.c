@@ -296,27 +296,24 @@ static struct str describe_refund(const struct successor_search *search)
 			search->arena,
 			"Refund %.*s of order %.*s no longer counts, because its payment %.*s was "
 			"voided. Order %.*s has a payment with the same amount and time. If that "
-		        "is "
-			"the same payment, send the refund again for it. Otherwise, accept this "
-		        "item.",
+			"is the same payment, send the refund again for it. Otherwise, accept "
+			"this item.",
 			STR_ARG(s->refund.id), STR_ARG(s->order_id), STR_ARG(s->payment.id),
 			STR_ARG(search->payment_order_id));
 	if (search->payment_order_id.ptr)
 		return message_printf(
 			search->arena,
-			"Refund %.*s of order %.*s no longer counts, although its payment %.*s now "
-			"counts in order %.*s. Send the refund again for the payment in that "
-		        "order. "
-			"If the refund was a mistake, accept this item.",
+			"Refund %.*s of order %.*s no longer counts, although its payment %.*s "
+			"now counts in order %.*s. Send the refund again for the payment in that "
+			"order. If the refund was a mistake, accept this item.",
 			STR_ARG(s->refund.id), STR_ARG(s->order_id), STR_ARG(s->payment.id),
 			STR_ARG(search->payment_order_id));
 	return message_printf(
 		search->arena,
-		"Refund %.*s of order %.*s no longer counts, because its payment %.*s was deleted. "
-		"Delete the refund by sending payment.voided with its payment_id, its refund_id "
-	        "and "
-		"the current time as as_of. If the refund is real, also send it for the right "
-		"payment.",
+		"Refund %.*s of order %.*s no longer counts, because its payment %.*s was "
+		"deleted. Delete the refund by sending payment.voided with its payment_id, its "
+		"refund_id and the current time as as_of. If the refund is real, also send it for "
+		"the right payment.",
 		STR_ARG(s->refund.id), STR_ARG(s->order_id), STR_ARG(s->payment.id));
 }
 
