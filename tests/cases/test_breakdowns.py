@@ -17,6 +17,7 @@ from story_runner import EVENT_TOPICS, Step, play, publish
 
 FIRST = int(os.environ.get("TALLY_SEED") or randrange(10**9))
 SEEDS = range(FIRST, FIRST + int(os.environ.get("TALLY_STORIES") or 30))
+LOSES_SELLERS = 292211198  # An order loses its sellers after its area has moved.
 ACTIONS = {topic: action for action, topic in EVENT_TOPICS.items()}
 
 
@@ -79,8 +80,9 @@ class Breakdowns(unittest.TestCase):
 
     # contract: breakdowns.transfers
     def test_backdated_transfers_give_the_totals_of_transfers_that_were_known(self):
-        outcomes = play([one for seed in SEEDS for one in transfer_stories(seed)], postings=True)
-        for seed, (late, known, unapplied) in zip(SEEDS, batched(outcomes, 3, strict=True)):
+        seeds = [*SEEDS, LOSES_SELLERS]
+        outcomes = play([one for seed in seeds for one in transfer_stories(seed)], postings=True)
+        for seed, (late, known, unapplied) in zip(seeds, batched(outcomes, 3, strict=True)):
             self.check_sums(late, seed)  # In a story, all recalculations have one event ID.
             self.check_ledger(known, seed)
             found, expected = (regional_transfers.unit_totals(one.totals) for one in (late, known))

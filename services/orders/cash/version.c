@@ -243,6 +243,7 @@ static void replace_fields(const struct version *v)
 	struct str partner_id = order->partner_id;
 	bool is_redated = order->created_ms != v->draft.created_ms;
 	bool changes_due_date = changes(v, STR("pay_by"));
+	bool had_sellers = order->splits.count > 0;
 
 	FOR_EACH_N (const struct text_field, t, order_text_fields, TEXT_FIELDS) {
 		struct str text = record_text_at(v->sent, t->created);
@@ -263,7 +264,7 @@ static void replace_fields(const struct version *v)
 	}
 	draft_store(f, &v->draft);
 	replace_payees(v, partner_id, is_redated);
-	record_keep_area(f, false);
+	record_keep_area(f, is_redated || (had_sellers && !order->splits.count));
 	if (changes_due_date && v->sent->has_pay_by_day)
 		debt_set_pay_by(order, v->sent->pay_by_day);
 	else if (changes_due_date || ((is_redated || !str_eq(partner_id, order->partner_id)) &&

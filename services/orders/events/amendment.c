@@ -290,7 +290,7 @@ void apply_amended(const struct folding *f, const struct held *fact)
 	const struct order_amended *amended = record_event_data(f, fact, &order_amended_type);
 	struct order *order = f->order;
 	struct str partner_id = order->partner_id;
-	bool names_partner;
+	bool had_sellers = order->splits.count > 0, names_partner;
 
 	note_ties(f, amended, fact);
 	names_partner = amend_texts(f, amended, fact);
@@ -309,7 +309,7 @@ void apply_amended(const struct folding *f, const struct held *fact)
 	if (amended->attributes.items && amendment_record(f, STR("attributes"), fact))
 		attributes_store(f, amended->attributes);
 	partner_keep(f, partner_id);
-	record_keep_area(f, false);
+	record_keep_area(f, had_sellers && !order->splits.count);
 	amend_price(f, amended, fact);
 	if (!order->has_amended_ms || order->amended_ms < fact->time_ms)
 		order->amended_ms = fact->time_ms;

@@ -94,7 +94,8 @@ static inline struct area *record_area(const struct order *order)
 {
 	return order->splits.count ? NULL : order->area;
 }
-/* Looks up a new or unknown `area_id` at the time of the order. `anew` includes a known one. */
+/* Looks up a new or unknown `area_id` at the time of the order. `anew` includes a known one,
+ * whose units can be outdated if the order had sellers, because a transfer then skips it. */
 void record_keep_area(const struct folding *, bool anew);
 /* Compares the channel, partner, project, campaign, segment, coupon and area. */
 bool record_same_scopes(const struct order *, const struct order *);
