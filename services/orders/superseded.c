@@ -28,6 +28,9 @@
 #include "services/orders/model/attributes.h"
 #include "services/orders/model/corrections.h"
 #include "services/orders/model/crediting.h"
+#include "services/orders/cash/cash.h"
+#include "services/orders/events/creation.h"
+#include "services/orders/model/ties.h"
 #include "services/orders/model/rules.h"
 #include "services/orders/outputs/balances.h"
 #include "services/orders/outputs/breach.h"
@@ -68,6 +71,35 @@ static struct verdict v10_check_milestone(const struct folding *f, const struct 
 static bool v10_may_limit_signed(const struct order *order, enum step step, const struct held *fact)
 {
 	return false;
+}
+
+/* The event IDs silently decide between corrections with one time. */
+static bool v10_times_tie(int64_t a_ms, int64_t b_ms)
+{
+	return false;
+}
+
+/* A creation under a new event ID is always rejected. */
+static bool v10_repeats_creation(const struct order *order, uint64_t content)
+{
+	return false;
+}
+
+/* An order forgets the cash that a void removes. */
+static bool v10_tracks_removal(int64_t source)
+{
+	return false;
+}
+
+static bool v10_has_orphaned_refund(const struct order_cash *cash)
+{
+	return false;
+}
+
+static bool v10_trusts_ids(const struct cash_draft *d, const struct order_transfer *a,
+                           const struct order_transfer *b)
+{
+	return true;
 }
 
 /* A duplicate payment stays in doubt after its refund. */
@@ -602,13 +634,15 @@ static struct verdict v2_skip_recalculation(const struct event *event, struct ar
 	.steps[STEP_SUBSCRIPTION].check = v10_check_milestone, \
 	.steps[STEP_CONTRACT].check = v10_check_milestone, \
 	.steps[STEP_MORTGAGE].check = v10_check_milestone, \
-	.tracks_ties = false, \
-	.ignores_repeated_creation = false, \
+	.times_tie = v10_times_tie, \
+	.repeats_creation = v10_repeats_creation, \
 	.settle_signed_limit = do_nothing, \
 	.may_limit_signed = v10_may_limit_signed, \
 	.can_change_currency = v10_can_change_currency, \
 	.holds_indefinitely = v10_holds_indefinitely, \
-	.tracks_removed_cash = false, \
+	.tracks_removal = v10_tracks_removal, \
+	.has_orphaned_refund = v10_has_orphaned_refund, \
+	.trusts_ids = v10_trusts_ids, \
 	.settle_cash_conflicts = v10_settle_cash_conflicts, \
 	.awaits_currency = v10_awaits_currency, \
 	.expire = waiting_cause_of_transfer, \

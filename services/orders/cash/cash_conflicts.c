@@ -30,17 +30,21 @@ static bool may_be_copy(const struct folding *f, const struct cash_part *a,
 
 /* Only derived cash records its sources. One source's own IDs are trusted, but a void must not end
  * the comparison of events without as_of by making the cash derived. */
-static bool has_trusted_ids(const struct cash_draft *d, const struct order_transfer *a,
-                            const struct order_transfer *b)
+bool cash_trusts_ids(const struct cash_draft *d, const struct order_transfer *a,
+                     const struct order_transfer *b)
 {
-	if (a->source != b->source)
-		return false;
-	if (!d->f->rules->tracks_removed_cash || a->version || b->version)
+	if (a->version || b->version)
 		return true;
 	FOR_EACH (const struct order_transfer, t, d->cash.transfers)
 		if (t->removal)
 			return false;
 	return true;
+}
+
+static bool has_trusted_ids(const struct cash_draft *d, const struct order_transfer *a,
+                            const struct order_transfer *b)
+{
+	return a->source == b->source && d->f->rules->trusts_ids(d, a, b);
 }
 
 /* The draft is NULL unless the cash is derived. */

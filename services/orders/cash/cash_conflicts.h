@@ -17,5 +17,8 @@ bool transfer_repeats_another(const struct folding *, const struct held *);
 void cash_check_chargebacks(struct cash_draft *, const struct parts *refunds, int64_t spare_minor);
 /* Drops the doubts about duplicates that were refunded. Call this after assigning the refunds. */
 void cash_settle_conflicts(struct cash_draft *, const struct parts *payments);
+/* Returns true if two transfers of one source are distinct merely because their IDs differ. */
+bool cash_trusts_ids(const struct cash_draft *, const struct order_transfer *,
+                     const struct order_transfer *);
 
 #endif

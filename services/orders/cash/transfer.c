@@ -251,8 +251,7 @@ static bool precedes_retry(const struct folding *f, int64_t known_ms, const stru
 static bool reuses_removed_id(const struct folding *f, const struct order_transfer *t,
                               const struct held *fact)
 {
-	if (!f->rules->tracks_removed_cash || fact->time_ms == t->time_ms ||
-	    source_digest(fact->source) == SOURCE_IMPORT)
+	if (fact->time_ms == t->time_ms || !f->rules->tracks_removal(source_digest(fact->source)))
 		return false;
 	if (t->deleted)
 		return fact->time_ms > t->version->as_of_ms;
@@ -374,7 +373,7 @@ static int64_t uncovered_minor(const struct order_doubt_list *doubts)
 static bool ignores_refunds(const struct folding *f, const struct order_transfer *payment)
 {
 	return payment->removal && !payment->version &&
-	       (!f->rules->tracks_removed_cash || payment->removal->source == SOURCE_IMPORT);
+	       !f->rules->tracks_removal(payment->removal->source);
 }
 
 static struct verdict draft_event(const struct folding *f, const struct held *fact,
@@ -433,8 +432,8 @@ static void apply_transfer(const struct folding *f, const struct held *fact)
 /* Only derived cash remembers the time and the refunds of a voided transfer. */
 static bool concerns_void(const struct folding *f, enum step step, const struct held *fact)
 {
-	if (!f->rules->tracks_removed_cash || (step != STEP_VOID && !f->order->voided.count) ||
-	    source_digest(fact->source) == SOURCE_IMPORT)
+	if ((step != STEP_VOID && !f->order->voided.count) ||
+	    !f->rules->tracks_removal(source_digest(fact->source)))
 		return false;
 	return (step == STEP_VOID && record_payment(f->order, fact->payment_id)) ||
 	       FIND_BY(f->order->voided, payment_id, fact->payment_id);

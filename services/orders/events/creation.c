@@ -73,8 +73,7 @@ struct verdict creation_check(const struct folding *f, const struct event *event
 
 	*draft = (struct order){ .currency = created->currency, .created_ms = event->time_ms };
 	if (f->order->has_created_ms)
-		return f->rules->ignores_repeated_creation &&
-		                       creation_was_applied(f->order, event->content)
+		return f->rules->repeats_creation(f->order, event->content)
 		               ? SKIP("the order already has this creation")
 		               : REJECT(REASON_ORDER_EXISTS, "/data/order_id");
 	TRY_VERDICT(f->rules->set_rate(f, draft, created->exchange_rate));

@@ -101,15 +101,15 @@ static bool has_amounts(const struct order_credit *known, const struct order_cre
 static bool amounts_are_tied(const struct folding *f, const struct order_credit *known,
                              const struct order_credited *credited, const struct held *fact)
 {
-	return f->rules->tracks_ties && known->time_ms == fact->time_ms &&
-	       !has_amounts(known, credited);
+	return f->rules->times_tie(known->time_ms, fact->time_ms) && !has_amounts(known, credited);
 }
 
 static bool dates_are_tied(const struct folding *f, const struct order_credit *known,
                            const struct order_credited *credited, const struct held *fact)
 {
-	return f->rules->tracks_ties && credited->has_issued_at_ms && known->has_dated_ms &&
-	       known->dated_ms == fact->time_ms && known->issued_at_ms != credited->issued_at_ms;
+	return credited->has_issued_at_ms && known->has_dated_ms &&
+	       f->rules->times_tie(known->dated_ms, fact->time_ms) &&
+	       known->issued_at_ms != credited->issued_at_ms;
 }
 
 /* A version that does not supply the amounts can still set the date or cause a tie. */

@@ -4,9 +4,7 @@
 #include "common/base/array.h"
 #include "common/base/hash.h"
 #include "common/codec/event_format.h"
-#include "services/orders/cash/cash.h"
 #include "services/orders/model/rules.h"
-#include "services/orders/model/ties.h"
 #include "services/shared/fold.h"
 
 /* ---- the values of fields ---------------------------------------------------- */
@@ -233,8 +231,8 @@ void disputes_index(const struct folding *f)
 		disputed |= version && version->has_conflict;
 		has_removal |= transfer->deleted || transfer->removal;
 	}
-	if (f->rules->tracks_removed_cash && internal->cash && (has_removal || !cash))
-		disputed |= cash_has_orphaned_refund(internal->cash);
+	if (internal->cash && (has_removal || !cash))
+		disputed |= f->rules->has_orphaned_refund(internal->cash);
 	for (uint32_t i = 0; i < internal->amendments.count; i++)
 		disputed |= correction_is_disputed(f->order, &internal->amendments.items[i]) ||
 		            tie_is_open(f->order, &internal->amendments.items[i]);

@@ -61,4 +61,17 @@ void field_note_version(const struct order *, struct str field, const struct ord
 /* Updates the sorted sets from which the close reads its open items. */
 void disputes_index(const struct folding *);
 
+#define TIE_PREFIX "tied_" /* See ties.h. */
+
+static inline bool amendment_is_tie(const struct order_amendment *entry)
+{
+	return str_starts(entry->field, STR(TIE_PREFIX));
+}
+
+/* Returns true if the entry is a tie that needs a decision. */
+static inline bool tie_is_open(const struct order *order, const struct order_amendment *entry)
+{
+	return amendment_is_tie(entry) && !order->has_voided_at_ms;
+}
+
 #endif

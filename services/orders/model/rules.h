@@ -50,9 +50,9 @@ struct rules {
 	unsigned max_idle_events;
 	void (*sign_correction)(const struct folding *, struct order_amendment *,
 	                        const struct held *);
-	/* If true, corrections with one time and different values are an open item (ties.h). */
-	bool tracks_ties;
-	bool ignores_repeated_creation;
+	/* If true, corrections with these times and different values are an open item (ties.h). */
+	bool (*times_tie)(int64_t a_ms, int64_t b_ms);
+	bool (*repeats_creation)(const struct order *, uint64_t content);
 	bool (*record_status)(const struct folding *, struct str field, const struct held *);
 	int64_t earliest_ms;
 	struct verdict (*admit_step)(const struct event *, int64_t earliest_ms);
@@ -68,8 +68,12 @@ struct rules {
 	bool (*can_change_currency)(const struct order *);
 	/* If true, the order's held events do not expire, and normally do not count as waiting. */
 	bool (*holds_indefinitely)(const struct order *);
-	/* If true, an order remembers the cash that a void removes, and is listed for the close. */
-	bool tracks_removed_cash;
+	/* If true, an order remembers the cash that a void from this source removes. */
+	bool (*tracks_removal)(int64_t source);
+	bool (*has_orphaned_refund)(const struct order_cash *);
+	/* Is given two transfers of one source, and returns true if their IDs keep them apart. */
+	bool (*trusts_ids)(const struct cash_draft *, const struct order_transfer *,
+	                   const struct order_transfer *);
 	order_update *settle;
 	order_update *settle_signed_limit;
 	bool (*may_limit_signed)(const struct order *, enum step, const struct held *);
@@ -165,8 +169,8 @@ static inline bool checks_every_retry_time(const struct reference *ref, struct s
 	.select_step = step_rules_select, \
 	.max_idle_events = 32, \
 	.sign_correction = correction_sign, \
-	.tracks_ties = true, \
-	.ignores_repeated_creation = true, \
+	.times_tie = times_are_equal, \
+	.repeats_creation = creation_was_applied, \
 	.record_status = amendment_record, \
 	.earliest_ms = EARLIEST_EVENT_MS, \
 	.admit_step = order_check_envelope, \
@@ -180,7 +184,9 @@ static inline bool checks_every_retry_time(const struct reference *ref, struct s
 	.awaits_currency = waiting_needs_currency, \
 	.can_change_currency = record_lacks_cash, \
 	.holds_indefinitely = record_is_deleted, \
-	.tracks_removed_cash = true, \
+	.tracks_removal = is_live_source, \
+	.has_orphaned_refund = cash_has_orphaned_refund, \
+	.trusts_ids = cash_trusts_ids, \
 	.settle = order_settle, \
 	.settle_signed_limit = signed_limit_settle, \
 	.may_limit_signed = signed_limit_may_apply, \

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/orders/model/ties.h"
 
-#include "services/orders/model/corrections.h"
 #include "services/orders/model/rules.h"
 
 bool field_is_tied(const struct folding *f, struct str field, const struct order *stated,
@@ -9,7 +8,7 @@ bool field_is_tied(const struct folding *f, struct str field, const struct order
 {
 	const struct order_amendment *last = amendment_last(f->order, field);
 
-	return f->rules->tracks_ties && last && last->time_ms == time_ms &&
+	return last && f->rules->times_tie(last->time_ms, time_ms) &&
 	       field_digest(f->order, field) != field_digest(stated, field);
 }
 
@@ -50,11 +49,6 @@ static bool is_confirmed(const struct order *order, const struct order_amendment
 	const struct order_amendment *last = amendment_last(order, tie->id);
 
 	return last->has_stated && last->stated == field_digest(order, tie->id);
-}
-
-bool tie_is_open(const struct order *order, const struct order_amendment *entry)
-{
-	return amendment_is_tie(entry) && !order->has_voided_at_ms;
 }
 
 bool ties_remove_settled(struct order *order)

@@ -10,24 +10,21 @@
 #ifndef TALLY_ORDERS_TIES_H
 #define TALLY_ORDERS_TIES_H
 
-#include "services/orders/model/record.h"
+#include "services/orders/model/corrections.h"
 
-#define TIE_PREFIX "tied_"
 #define TIED_FIELD STR(TIE_PREFIX "field")             /* The subject is the field's name. */
 #define TIED_CREDIT STR(TIE_PREFIX "credit")           /* The subject is the credit's ID. */
 #define TIED_CREDIT_DATE STR(TIE_PREFIX "credit_date") /* The subject is the credit's ID. */
 
-static inline bool amendment_is_tie(const struct order_amendment *entry)
+static inline bool times_are_equal(int64_t a_ms, int64_t b_ms)
 {
-	return str_starts(entry->field, STR(TIE_PREFIX));
+	return a_ms == b_ms;
 }
 
 /* Returns true if the latest correction of the field has this time, and `stated` contradicts it. */
 bool field_is_tied(const struct folding *, struct str field, const struct order *stated,
                    int64_t time_ms);
 void tie_add(const struct folding *, struct str kind, struct str subject, int64_t time_ms);
-/* Returns true if the entry is a tie that needs a decision. */
-bool tie_is_open(const struct order *, const struct order_amendment *);
 /* Removes the ties that later corrections have settled. Returns true if the order had any tie. */
 bool ties_remove_settled(struct order *);
 

@@ -18,7 +18,7 @@
 #include "services/office/formulas/formula_rules.h"
 #include "services/office/formulas/formula_shape.h"
 #include "services/office/formulas/terms/comparison.h"
-#include "services/office/pay/target_gaps.h"
+#include "services/office/formulas/target_gaps.h"
 #include "services/shared/conversion.h"
 
 struct terms_check {

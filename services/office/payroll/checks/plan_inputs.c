@@ -3,7 +3,7 @@
 #include "common/domain/money.h"
 #include "services/commissions/factor.h"
 #include "services/lib/replay/id_set.h"
-#include "services/office/pay/target_gaps.h"
+#include "services/office/formulas/target_gaps.h"
 #include "services/office/pay/window_changes.h"
 #include "services/office/payroll/close/gate.h"
 

@@ -5,8 +5,8 @@
  * An explicit 0 is a target. A month needs no target if the payee was not employed or the
  * organizational unit did not exist in it. Texts live in the given arena.
  */
-#ifndef TALLY_PAY_TARGET_GAPS_H
-#define TALLY_PAY_TARGET_GAPS_H
+#ifndef TALLY_FORMULAS_TARGET_GAPS_H
+#define TALLY_FORMULAS_TARGET_GAPS_H
 
 #include "services/commissions/formula_row.h"
 #include "services/commissions/quota.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "services/office/pay/target_gaps.h"
+#include "services/office/formulas/target_gaps.h"
 
 #include "common/base/array.h"
 #include "common/base/message_text.h"
