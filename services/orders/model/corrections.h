@@ -74,4 +74,9 @@ static inline bool tie_is_open(const struct order *order, const struct order_ame
 	return amendment_is_tie(entry) && !order->has_voided_at_ms;
 }
 
+static inline bool is_live_source(int64_t source)
+{
+	return source != SOURCE_IMPORT;
+}
+
 #endif
