@@ -16,7 +16,7 @@
 struct payout_balances {
 	int64_t deferred_minor, balance_minor, owed_minor;
 	int64_t included_minor; /* The earlier pay that negative `deferred` amounts include. */
-	bool any; /* A statement has one of the fields. */
+	bool any;               /* A statement has one of the fields. */
 };
 
 void payout_balances_add(struct payout_balances *, const struct statement_issued *);

@@ -72,8 +72,7 @@ def send_sales(place):
 
 
 def check_march(stage, place, user):
-    causes = ["inapplicable_rule", "missing_category", "missing_cost", "refused:payee_unknown",
-              "waiting"]
+    causes = ["inapplicable_rule", "missing_category", "missing_cost", "refused:payee_unknown"]
     expect(run_month(place, user, MARCH, "a"), causes)
     expect(close_month(place, user, MARCH), causes)
     publish(stage, place, person("hire", 1), FLAT | {"unit_cost": 6000_00, "category_id": "home"},

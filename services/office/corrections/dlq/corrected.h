@@ -29,7 +29,7 @@ struct order_fact {
 	int64_t time_ms;
 	int64_t as_of_ms; /* This is 0 unless the event is a version. */
 	int64_t as_of_us;
-	uint64_t content; /* This is known only if the event is a valid version. */
+	uint64_t content;       /* This is known only if the event is a valid version. */
 	struct str_list fields; /* The fields that an amendment sets or removes. */
 };
 /* Returns true if the order already contains the event's payment, refund or creation. */

@@ -125,9 +125,8 @@ static struct str describe_tie(const struct kind *kind, const struct sent_copies
 	return message_printf(
 		arena,
 		"The record with the %s %.*s counts with the same as_of under each %s in this "
-	        "list: "
-		"%.*s. Send the correct copy again with the current time as as_of. This open item "
-		"then lists the deletions of the other copies.",
+		"list: %.*s. Send the correct copy again with the current time as as_of. This open "
+		"item then lists the deletions of the other copies.",
 		kind->id_field, STR_ARG(copies->id), kind->key_field, STR_ARG(buf_str(&keys)));
 }
 

@@ -13,7 +13,7 @@ struct search {
 	const struct fleet *input;
 	int32_t partition;
 	struct arena *scratch;
-	struct misspelling found;
+	struct misspelling *found;
 };
 
 static struct str keep_visible(const struct search *s, struct str text)
@@ -31,7 +31,7 @@ static void inspect_record(void *self, const struct message *message)
 	struct fault fault;
 
 	arena_clear(s->scratch);
-	if (s->found.name.ptr ||
+	if (s->found->name.ptr ||
 	    !envelope_decode_lenient(message, str_from_c(s->input->topic), s->partition, s->scratch,
 	                             &envelope, &fault) ||
 	    !str_eq(source_short_name(envelope.event.source), s->entry->source))
@@ -44,7 +44,7 @@ static void inspect_record(void *self, const struct message *message)
 		const struct field *meant = unknown_field_resembles(unknown, worker->logic_version);
 
 		if (meant && str_eq(meant->name, s->entry->field))
-			s->found = (struct misspelling){
+			*s->found = (struct misspelling){
 				keep_visible(s, unknown->name),
 				keep_visible(s,
 				             json_text_at(envelope.data, type->fields[0].name.ptr))
@@ -60,7 +60,7 @@ static struct rc search_topic(struct search *s)
 	struct log_span *kept, span;
 
 	TRY(session_spans(s->session, s->input, &kept));
-	for (int32_t p = 0; p < s->input->partitions && !s->found.name.ptr; p++) {
+	for (int32_t p = 0; p < s->input->partitions && !s->found->name.ptr; p++) {
 		s->partition = p;
 		TRY(kafka_cluster_offset_at(cluster, topic, p, at_ms, &span.start));
 		TRY(kafka_cluster_offset_at(cluster, topic, p, at_ms + 1, &span.end));
@@ -76,14 +76,15 @@ struct misspelling misspelling_find(struct session *session,
                                     const struct ignored_fields_entry *entry)
 {
 	SCOPED_ARENA(scratch, 65536);
-	struct search s = { .session = session, .entry = entry, .scratch = &scratch };
+	struct misspelling found = { 0 };
+	struct search s = { session, entry, .scratch = &scratch, .found = &found };
 	struct fleet inputs[FLEETS_MOST];
 	unsigned count;
 
 	if (!rc_ok(session_fleets(session, NULL, inputs, &count)))
-		return s.found;
-	for (s.input = inputs; s.input < inputs + count && !s.found.name.ptr; s.input++)
+		return found;
+	for (s.input = inputs; s.input < inputs + count && !found.name.ptr; s.input++)
 		if (s.input->worker->ignored_fields && !rc_ok(search_topic(&s)))
 			break;
-	return s.found;
+	return found;
 }
