@@ -71,7 +71,7 @@ struct rules {
 	/* If true, an order remembers the cash that a void from this source removes. */
 	bool (*tracks_removal)(int64_t source);
 	bool (*has_orphaned_refund)(const struct order_cash *);
-	/* Is given two transfers of one source, and returns true if their IDs keep them apart. */
+	/* Returns true if different IDs prove that two transfers of one source are distinct. */
 	bool (*trusts_ids)(const struct cash_draft *, const struct order_transfer *,
 	                   const struct order_transfer *);
 	order_update *settle;

@@ -91,7 +91,7 @@ static struct str deletion_of(const struct kind *kind, const struct sent_copies 
 	return buf_str(&text);
 }
 
-/* Returns the deletions of all copies, or only of those that another version has outdated. */
+/* Returns the deletions of all copies, or only of the copies that a newer version supersedes. */
 static struct str_list deletions_of(const struct kind *kind, const struct sent_copies *copies,
                                     bool only_outdated, struct arena *arena)
 {

@@ -205,7 +205,7 @@ static struct rc note_expired(void *self, const struct dlq_record *record)
 	return OK;
 }
 
-/* Returns true for either half of an expired transfer and its expired void. */
+/* Returns true if the event is a transfer with an expired void, or the void of such a transfer. */
 static bool cancels_out(const struct topic_scan *scan, struct str order_id,
                         const struct held *event)
 {
