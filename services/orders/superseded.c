@@ -96,8 +96,7 @@ static bool v10_has_orphaned_refund(const struct order_cash *cash)
 	return false;
 }
 
-static bool v10_trusts_ids(const struct cash_draft *d, const struct order_transfer *a,
-                           const struct order_transfer *b)
+static bool v10_trusts_ids(const struct order_transfer *a, const struct order_transfer *b)
 {
 	return true;
 }

@@ -28,28 +28,21 @@ static bool may_be_copy(const struct folding *f, const struct cash_part *a,
 	       f->rules->sources_differ(f->order, a, b);
 }
 
-/* Only derived cash records its sources. One source's own IDs are trusted, but a void must not end
- * the comparison of events without as_of by making the cash derived. */
-bool cash_trusts_ids(const struct cash_draft *d, const struct order_transfer *a,
-                     const struct order_transfer *b)
+/* A version describes a row of its source, whereas an ordinary event can be a retry. */
+bool cash_trusts_ids(const struct order_transfer *a, const struct order_transfer *b)
 {
-	if (a->version || b->version)
-		return true;
-	FOR_EACH (const struct order_transfer, t, d->cash.transfers)
-		if (t->removal)
-			return false;
-	return true;
+	return a->version && b->version;
 }
 
-static bool has_trusted_ids(const struct cash_draft *d, const struct order_transfer *a,
+static bool has_trusted_ids(const struct folding *f, const struct order_transfer *a,
                             const struct order_transfer *b)
 {
-	return a->source == b->source && d->f->rules->trusts_ids(d, a, b);
+	return a && a->source == b->source && f->rules->trusts_ids(a, b);
 }
 
-/* The draft is NULL unless the cash is derived. */
-static bool may_be_retry(const struct folding *f, const struct cash_draft *d,
-                         const struct cash_part *a, const struct cash_part *b)
+/* The first part has no transfer unless the cash is derived. */
+static bool may_be_retry(const struct folding *f, const struct cash_part *a,
+                         const struct cash_part *b)
 {
 	int64_t apart_ms = distance_ms(a, b);
 	bool is_refund = a->refund_id.ptr != NULL, same_payment;
@@ -59,7 +52,7 @@ static bool may_be_retry(const struct folding *f, const struct cash_draft *d,
 	same_payment = str_eq(a->payment_id, b->payment_id);
 	if (is_refund && str_eq(a->refund_id, b->refund_id))
 		return !same_payment && apart_ms == 0;
-	if (d && has_trusted_ids(d, a->transfer, b->transfer))
+	if (has_trusted_ids(f, a->transfer, b->transfer))
 		return false;
 	return (is_refund ? same_payment : !same_payment) && f->rules->compares_sources(f->ref);
 }
@@ -84,7 +77,7 @@ static bool repeats_known(const struct folding *f, struct cash_part known, const
 	reported = (struct order_transfer){ .source = source_digest(fact->source) };
 	added = part_of(fact->payment_id, fact->refund_id, fact->amount_minor, fact->time_ms);
 	added.transfer = &reported;
-	if (transfer_is_live(&reported) && may_be_retry(f, NULL, &known, &added))
+	if (transfer_is_live(&reported) && may_be_retry(f, &known, &added))
 		return true;
 	return !transfer_id_is_inferred(fact->payment_id, fact->refund_id) &&
 	       may_be_copy(f, &known, &added);
@@ -141,7 +134,7 @@ static bool repeats_earlier_part(const struct cash_draft *d, const struct parts 
 		if (!cash_part_is_explicit(other))
 			continue;
 		if (((transfer_is_live(other->transfer) || transfer_is_live(part->transfer)) &&
-		     may_be_retry(f, d, other, part)) ||
+		     may_be_retry(f, other, part)) ||
 		    may_be_copy(f, other, part)) {
 			if (!is_settled_pair(d, other, part))
 				return true;

@@ -18,7 +18,6 @@ void cash_check_chargebacks(struct cash_draft *, const struct parts *refunds, in
 /* Drops the doubts about duplicates that were refunded. Call this after assigning the refunds. */
 void cash_settle_conflicts(struct cash_draft *, const struct parts *payments);
 /* Returns true if two transfers of one source are distinct merely because their IDs differ. */
-bool cash_trusts_ids(const struct cash_draft *, const struct order_transfer *,
-                     const struct order_transfer *);
+bool cash_trusts_ids(const struct order_transfer *, const struct order_transfer *);
 
 #endif

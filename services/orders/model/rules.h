@@ -72,8 +72,7 @@ struct rules {
 	bool (*tracks_removal)(int64_t source);
 	bool (*has_orphaned_refund)(const struct order_cash *);
 	/* Returns true if different IDs prove that two transfers of one source are distinct. */
-	bool (*trusts_ids)(const struct cash_draft *, const struct order_transfer *,
-	                   const struct order_transfer *);
+	bool (*trusts_ids)(const struct order_transfer *, const struct order_transfer *);
 	order_update *settle;
 	order_update *settle_signed_limit;
 	bool (*may_limit_signed)(const struct order *, enum step, const struct held *);

@@ -134,10 +134,13 @@ def check_move_under_new_id(place):
 
 
 def check_refunded_double_payment(place):
-    send(place, order("twice", "dan"), *(payment("twice", key, None) for key in "rst"),
-         refund("twice", "s", None, amount=100_00))
-    expect_stops(place, "2026-03", ("payment_duplicated", "twice"))
-    send(place, refund("twice", "r", None, amount=100_00))
+    """Each of three equal payments arrives first in one order, and s is refunded."""
+    names = ("twice-rst", "twice-str", "twice-trs")
+    for name in names:
+        ctl.send(place, [order(name, "dan"), *(payment(name, name + key, None) for key in name[-3:])])
+        send(place, refund(name, name + "s", None, amount=100_00))
+    expect_stops(place, "2026-03", *(("payment_duplicated", name) for name in names))
+    send(place, *(refund(name, name + "r", None, amount=100_00) for name in names))
     expect_stops(place, "2026-03")
 
 
@@ -209,7 +212,7 @@ def test():
             check_renumbered_order(place)
             check_tied_contracts(place)
             expect(settled(close(place, "2026-03")),
-                   {"ann": 20_00, "bob": 18_00, "cy": 10_00, "dan": 21_00, "eve": 6_00})
+                   {"ann": 20_00, "bob": 18_00, "cy": 10_00, "dan": 41_00, "eve": 6_00})
             check_move_after_close(place)
 
 
