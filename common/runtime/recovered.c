@@ -32,6 +32,11 @@ void effects_recover(struct effects *out, const struct record_type *type, struct
 	effects_discard(out, &(struct entity){ .type = type }, key, control);
 }
 
+bool effects_are_recovered(const struct effects *out)
+{
+	return out->batch->setting->on_discard != NULL;
+}
+
 /* Once the worker writes these documents itself, its own copy is newer than a recovered one. */
 static struct verdict on_recovered(const struct event *event, struct view *view,
                                    const struct reference *ref, struct effects *out)

@@ -35,10 +35,10 @@ static void v8_keep_lead(struct prospect_lead *lead)
 {
 }
 
-/* These counts do not remember their units, so the upgrade recovers them. */
-static void v8_keep_pin(const struct customer_context *ctx, const struct pinned_count *count)
+static struct tallyworks_item_recalculated describe_count(const struct customer_context *ctx,
+                                                          const struct pinned_count *count)
 {
-	struct tallyworks_item_recalculated control = {
+	return (struct tallyworks_item_recalculated){
 		.customer_key = ctx->customer_key,
 		.lead_id = count->lead_id,
 		.visit_id = count->visit_id,
@@ -47,14 +47,41 @@ static void v8_keep_pin(const struct customer_context *ctx, const struct pinned_
 		.counted_at_ms = count->placement.at_ms,
 		.has_is_resolution = count->is_resolution,
 		.is_resolution = count->is_resolution,
-		.pin = ctx->ref->pin,
+		.pin = *count->pin,
 	};
+}
+
+/* These counts do not remember their units, so the upgrade recovers them. */
+static void v8_keep_pin(const struct customer_context *ctx, const struct pinned_count *count)
+{
+	struct tallyworks_item_recalculated control;
 
 	*count->has_pin = false;
 	*count->pin = 0;
+	if (!effects_are_recovered(ctx->out))
+		return;
+	unit_check_keep_pin(ctx, count);
+	control = describe_count(ctx, count);
 	if (placement_differs_at_upgrade(ctx->ref, count->placement))
 		effects_recover(ctx->out, &tallyworks_item_recalculated_type, ctx->customer_key,
 		                &control);
+}
+
+/* A renewal replaces the time of the counted assignment, so the upgrade recovers it. */
+static void v8_keep_counted_time(const struct customer_context *ctx, struct prospect_lead *lead)
+{
+	struct tallyworks_item_recalculated control;
+	struct pinned_count count;
+
+	if (!effects_are_recovered(ctx->out) || !lead->internal.has_pin)
+		return;
+	lead_keep_counted_time(ctx, lead);
+	count = lead_assignment(lead);
+	control = describe_count(ctx, &count);
+	control.has_renewed_at_ms = true;
+	control.renewed_at_ms = ctx->event->time_ms;
+	control.payee_id = lead->payee_id;
+	effects_recover(ctx->out, &tallyworks_item_recalculated_type, ctx->customer_key, &control);
 }
 
 static void v8_keep_visit_scopes(const struct customer_context *ctx, struct str lead_id)
@@ -403,7 +430,7 @@ static bool v1_is_overruled(const struct customer_context *ctx,
 	.check_queue = v8_check_queue, \
 	.keep_pin = v8_keep_pin, \
 	.keep_visit_scopes = v8_keep_visit_scopes, \
-	.keep_counted_time = v8_keep_lead, \
+	.keep_counted_time = v8_keep_counted_time, \
 	.omit_worked = v8_keep_lead, \
 	.omit_only_owner = v8_keep_lead
 

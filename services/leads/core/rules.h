@@ -65,7 +65,7 @@ struct rules {
 
 	/* Organizational units */
 	void (*keep_pin)(const struct customer_context *, const struct pinned_count *);
-	void (*keep_counted_time)(struct prospect_lead *);
+	void (*keep_counted_time)(const struct customer_context *, struct prospect_lead *);
 	void (*keep_visit_scopes)(const struct customer_context *, struct str lead_id);
 
 	/* Deadlines */

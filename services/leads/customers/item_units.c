@@ -65,6 +65,21 @@ static void move_items(struct unit_check *check, struct item_ids ids)
 	customer_items_store(ctx, loaded);
 }
 
+/* A void has already subtracted the assignment at the time of its renewal. */
+static struct verdict restore_renewed(struct prospect_lead *lead,
+                                      const struct tallyworks_item_recalculated *request)
+{
+	struct prospect_lead_internal *internal = &lead->internal;
+
+	if (lead->has_voided_ms || !str_eq(lead->payee_id, request->payee_id) ||
+	    lead_assignment(lead).placement.at_ms != request->renewed_at_ms)
+		return SKIP("the assignment has changed");
+	internal->has_counted_ms = internal->has_pin = true;
+	internal->counted_ms = request->counted_at_ms;
+	internal->pin = request->pin;
+	return APPLY;
+}
+
 /* The count's time differs if it has been replaced since. */
 static struct verdict restore_pin(const struct customer_context *ctx,
                                   const struct tallyworks_item_recalculated *request)
@@ -75,6 +90,8 @@ static struct verdict restore_pin(const struct customer_context *ctx,
 		customer_item_locate(ctx, ITEM_COMPLAINT, request->complaint_id);
 	struct pinned_count count;
 
+	if (lead && request->has_renewed_at_ms)
+		return restore_renewed(lead, request);
 	if (lead)
 		count = lead_assignment(lead);
 	else if (visit)

@@ -225,7 +225,7 @@ void lead_activate(const struct customer_context *ctx, struct prospect_lead *lea
 
 void lead_renew_assignment(const struct customer_context *ctx, struct prospect_lead *lead)
 {
-	rules_of(ctx->ref)->keep_counted_time(lead);
+	rules_of(ctx->ref)->keep_counted_time(ctx, lead);
 	lead->assigned_ms = ctx->event->time_ms;
 	if (customer_item_is(lead, STR("working")) &&
 	    MAX(lead_contact_ms(lead), lead->accepted_ms) < lead->assigned_ms)
@@ -447,7 +447,7 @@ static struct verdict reopen(const struct customer_context *ctx, struct prospect
 		lead_unassign(ctx, lead);
 		return APPLY;
 	}
-	rules_of(ctx->ref)->keep_counted_time(lead);
+	rules_of(ctx->ref)->keep_counted_time(ctx, lead);
 	lead->assigned_ms = ctx->event->time_ms;
 	lead->internal.has_by_rota = lead->internal.by_rota = false;
 	start_work(ctx, lead);

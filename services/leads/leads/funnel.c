@@ -100,8 +100,9 @@ void lead_count_owner(const struct customer_context *ctx, struct prospect_lead *
 	rules_of(ctx->ref)->keep_pin(ctx, &count);
 }
 
-void lead_keep_counted_time(struct prospect_lead *lead)
+void lead_keep_counted_time(const struct customer_context *ctx, struct prospect_lead *lead)
 {
+	(void)ctx;
 	if (!counts_owner(lead))
 		time_first(&lead->internal.has_counted_ms, &lead->internal.counted_ms,
 		           lead->assigned_ms);

@@ -53,7 +53,7 @@ void lead_count_owner(const struct customer_context *, struct prospect_lead *);
  * records no other counts. */
 struct pinned_count lead_assignment(struct prospect_lead *);
 /* Call this before `assigned_ms` changes without a new count. */
-void lead_keep_counted_time(struct prospect_lead *);
+void lead_keep_counted_time(const struct customer_context *, struct prospect_lead *);
 /* Subtracts an assignment that lead_count() has added. Returns false if there is none. */
 bool lead_uncount_assignment(const struct customer_context *, struct prospect_lead *,
                              struct str payee_id, int64_t time_ms);

@@ -19,7 +19,9 @@ WORKERS = ("leads", "campaigns")
 CITIES = [{"kind": "city", "unit_id": city} for city in ("old", "new")]
 TEAM = {"kind": "team", "unit_id": "movers", "parent_id": "old"}
 PERSON = {"kind": "person", "payee_id": "ann", "team_id": "movers", "level": 1}
-NEXT_DAY = date.fromisoformat(ctl.DAY) + timedelta(days=1)
+SIDES = ("before", "after")  # A lead precedes or follows the transfer.
+# A lead is reopened for its owner before the upgrade (early or twice), after it (late), or both.
+HISTORIES = ("never", "early", "twice", "late", "both")
 VERSION = {"as_of": f"{ctl.DAY}T12:00:00Z"}
 
 
@@ -77,7 +79,20 @@ def lead(key, **more):
 
 
 def send_leads(stage, place, key):
-    send(stage, place, "leads", lead(key), lead(f"{key}-reopened"))
+    send(stage, place, "leads", *(lead(f"{key}-{history}") for history in HISTORIES))
+
+
+def on_day(days, hour, kind, key, **data):
+    key, value = event(kind, key, hour, lead_id=key, **data)
+    day = date.fromisoformat(ctl.DAY) + timedelta(days=days)
+    return key, value | {"id": f"{kind}/{day}", "time": f"{day}T{hour:02}:00:00Z"}
+
+
+def reopen(stage, place, days, *histories):
+    for key in (f"{side}-{history}" for side in SIDES for history in histories):
+        send(stage, place, "leads", on_day(days - 1, 10, "lead.closed", key, reason="late"),
+             on_day(days, 9, "lead.assigned", key, payee_id="ann"))
+    ctl.settle(place)
 
 
 def check_old_leads():
@@ -85,18 +100,16 @@ def check_old_leads():
         place = transfer_between(stage, send_leads)
         make_older(place, "leads", "leads", 5)
         with Fleet(place, stage.logs, settings=ctl.SOON):
-            must(totals(place, "old") == totals(place, "new") == {"leads_assigned": 2},
+            must(totals(place, "old") == totals(place, "new") == {"leads_assigned": len(HISTORIES)},
                  "the cities differ")
+            tallyctl(place, "logic", "advance", "--worker", "leads", "--to", "8", "--wait")
+            reopen(stage, place, 1, "early", "twice", "both")
+            reopen(stage, place, 2, "twice")
             tallyctl(place, "logic", "advance", "--worker", "leads", "--to", "9", "--wait")
-            for key in ("before-reopened", "after-reopened"):
-                again = event("lead.assigned", key, lead_id=key, payee_id="ann")
-                again[1]["time"] = f"{NEXT_DAY}T09:00:00Z"
-                send(stage, place, "leads",
-                     event("lead.closed", key, 10, lead_id=key, reason="late"), again)
-            for key in ("before", "after", "before-reopened", "after-reopened"):
-                voided = event("lead.voided", key, lead_id=key, reason="test")
-                voided[1]["time"] = f"{NEXT_DAY}T12:00:00Z"
-                send(stage, place, "leads", voided)
+            reopen(stage, place, 3, "late", "both")
+            send(stage, place, "leads",
+                 *(on_day(3, 12, "lead.voided", f"{side}-{history}", reason="test")
+                   for side in SIDES for history in HISTORIES))
             found = totals(place, "old"), totals(place, "new")
             must(found == ({}, {}), f"voided: {found}")
             tallyctl(place, "verify")
