@@ -260,13 +260,15 @@ def arriving_junk(place):
 
 
 def check_junk(stage):
-    """Junk belongs to its month of arrival, so the payouts cover the current month."""
+    """Junk could be a late event of any month, so it also stops the close of an earlier one."""
     today = date.today()
     month, last_month = f"{today:%Y-%m}", f"{today.replace(day=1) - timedelta(1):%Y-%m}"
     place, fleet = install(stage, [*company(), plan("sales", 1, RATE), person("ann", 1)])
     junk = "refused:not_json"
     with fleet, Approvers(stage, place) as users, arriving_junk(place):
-        close(place, last_month)
+        closing = ("period", "close", last_month)
+        expect(stopping_causes(outcome(place, *closing, status=STOPPED)), [junk])
+        outcome(place, *closing, *accepting(junk), status=0)
         ctl.send(place, [one | {"time": f"{month}-01T00:00:00Z"} for one in sale("a", "ann", 200)])
         run = ("payroll", "run", "a", *accepting(junk))
         expect(stopping_causes(outcome(place, *run[:3], status=STOPPED)), [junk])

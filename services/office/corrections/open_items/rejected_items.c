@@ -22,6 +22,7 @@
 struct rejection {
 	struct str type, subject, month, item_key;
 	bool is_readable;
+	bool is_dated;    /* Otherwise, `month` is the month of arrival. */
 	bool is_counted;  /* The order already has this payment or refund. */
 	yyjson_val *data; /* This is NULL unless the record is an event. */
 	int64_t time_ms;
@@ -98,11 +99,13 @@ static struct rc read_rejection(struct session *session, const struct reference 
 		r->type = entry.kind;
 		r->subject = entry.payee_id;
 		r->month = entry.period;
+		r->is_dated = true;
 	} else if (dead_letter_decode(letter, record->scratch, &envelope)) {
 		r->is_readable = true;
 		r->type = envelope.event.type;
 		r->data = envelope.data;
-		if (letter->reason != REASON_TIME_OUT_OF_RANGE)
+		r->is_dated = letter->reason != REASON_TIME_OUT_OF_RANGE;
+		if (r->is_dated)
 			r->time_ms = envelope.event.time_ms;
 		TRY(compare_with_order(session, record, r));
 	}
@@ -146,6 +149,7 @@ struct rejection_group {
 	struct str key;
 	struct open_item item;
 	unsigned count;
+	bool has_undated; /* Such an event can belong to any month. */
 };
 
 struct topic_scan {
@@ -296,6 +300,7 @@ static struct rc add_rejection(void *self, const struct dlq_record *record)
 	group = id_map_intern(&scan->groups, r.item_key);
 	if (group->count++ == 0)
 		start_item(&group->item, record->letter, &r, arena);
+	group->has_undated |= !r.is_dated;
 	currency = json_text_at(r.data, "currency");
 	amount_minor = yyjson_get_sint(yyjson_obj_get(r.data, "amount"));
 	if (amount_minor > LIMIT_AMOUNT || amount_minor < -LIMIT_AMOUNT || currency.len != 3)
@@ -332,6 +337,8 @@ static void add_items(const struct topic_scan *scan, const struct dlq *dlq)
 			item.message = message_printf(
 				arena, "%.*s (events with this reason in %.*s: %u)",
 				STR_ARG(item.message), STR_ARG(item.month), group->count);
+		if (group->has_undated)
+			item.month = STR("");
 		if (!month_parse(item.month, &first_day) ||
 		    snapshot_day_start_ms(snapshot, first_day) < scan->search->until_ms)
 			open_item_add(scan->search, item);
