@@ -524,30 +524,6 @@ static void a_company_keeps_its_currency(void **state)
 	       "a.json:1, record 2" OTHER_CURRENCY, "");
 }
 
-/* One instant would be of two days. */
-static void a_company_keeps_its_zone(void **state)
-{
-	static const char *const moved = "[{\"kind\":\"company\",\"company_id\":\"all\","
-					 "\"timezone\":\"Europe/Berlin\",\"currency\":\"CNY\"}]";
-
-	(void)state;
-	for (int force = 0; force < 2; force++) {
-		struct fixture f;
-
-		begin(&f);
-		publish_base(&f);
-		f.document.force = force;
-		read_text(&f, moved);
-		assert_int_equal(f.findings.error_count, !force);
-		assert_int_equal(
-			str_starts(buf_str(&f.findings.errors),
-		                   STR("a.json:1, record 1: /timezone: the company's time zone is "
-		                       "Asia/Shanghai. Changing it to Europe/Berlin")),
-			!force);
-		end(&f);
-	}
-}
-
 /* Workers leave such a record out. */
 static void transitions_are_in_order(void **state)
 {
@@ -660,7 +636,6 @@ static const struct CMUnitTest tests[] = {
 	cmocka_unit_test(checks_budgets),
 	cmocka_unit_test(checks_policies),
 	cmocka_unit_test(a_company_keeps_its_currency),
-	cmocka_unit_test(a_company_keeps_its_zone),
 	cmocka_unit_test(transitions_are_in_order),
 	cmocka_unit_test(warns_of_what_is_kept_from_now_on),
 	cmocka_unit_test(warns_of_the_past_but_not_of_the_same),

@@ -19,7 +19,7 @@ struct publish_request {
 	unsigned file_count;
 	const char *encoding; /* NULL means UTF-8. */
 	enum date_order dates;
-	bool force; /* Accept IDs that look altered by a spreadsheet, and a new time zone. */
+	bool force; /* Accept IDs that look altered by a spreadsheet, and a later payable_from. */
 	struct str valid_from, earlier_start; /* See struct reference_set. */
 	bool restores_history; /* Undated records replace the past, as an undo requires. */
 	/* If set, the author read the records at this pin, and conflicts stop the publication. */

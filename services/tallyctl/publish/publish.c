@@ -152,7 +152,7 @@ const struct flag publish_flags[] = {
 	{ "--earlier-start", "move|keep",
 	  "correct or keep the start of terms that are published again with another date" },
 	{ "--force", NULL,
-	  "publish even if IDs look altered by a spreadsheet or the time zone changes" },
+	  "publish even if IDs look altered by a spreadsheet, or payable_from is postponed" },
 	{ "--wait", NULL, "wait until every shard uses the new data" },
 	{ "--timeout", "SECONDS",
 	  "exit with status 75 after waiting this long for a worker (default: 60)" },

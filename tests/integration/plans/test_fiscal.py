@@ -33,13 +33,17 @@ def publish(stage, place, records, *flags):
 
 def check_settings_are_fixed(stage, place):
     later = {**COMPANY, "fiscal_year_start": 4, "valid_from": "2090-01-01"}
+    moved = {**COMPANY, "timezone": "Europe/Berlin"}
     for company, flags, field in (
             ({**COMPANY, "fiscal_year_start": 4}, ["--force"], "fiscal_year_start"),
             (later, ["--dry-run"], "fiscal_year_start"), (ctl.PEOPLE[0], [], "fiscal_year_start"),
+            (moved, ["--force"], "time zone"),
+            (moved | {"valid_from": "2024-12-01"}, [], "time zone"),
             ({**COMPANY, "payable_from": "2020-01"}, [], "payable_from")):
         done = publish(stage, place, [company], *flags)
         must(done.returncode == REFUSED and field in done.stderr, f"{done}")
     for company, flags in (({**COMPANY, "name": "Acme"}, []),
+                           (moved | {"valid_from": "2090-01-01"}, ["--dry-run"]),
                            ({**COMPANY, "payable_from": "2020-01"}, ["--force"])):
         done = publish(stage, place, [company], *flags)
         must(done.returncode == 0, f"{done}")

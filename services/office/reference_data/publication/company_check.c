@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/office/reference_data/publication/company_check.h"
 
+#include "common/base/timestamp.h"
 #include "common/domain/kind_pair.h"
 #include "common/reference/closing.h"
 #include "events.h"
@@ -13,7 +14,7 @@
 #define SCAN_RECORDS 1000
 #define MAX_COMBINATIONS 10000
 /* An event can be dated up to a day after its arrival, and may have arrived just before. */
-#define BREAKDOWN_NOTICE_DAYS 3
+#define NOTICE_DAYS 3
 
 static void note_event(void *found, const struct message *message)
 {
@@ -169,6 +170,42 @@ static struct rc check_change(const struct reference_set *set, const struct defi
 	return check_postponement(set, payable_day(before), payable_day(after));
 }
 
+static bool is_same_zone(const struct company_defined *a, const struct company_defined *b)
+{
+	if (str_eq(a->timezone, b->timezone))
+		return true;
+	if (a->first_offset_s != b->first_offset_s || a->transitions.count != b->transitions.count)
+		return false;
+	for (uint32_t i = 0; i < a->transitions.count; i++)
+		if (a->transitions.items[i].at_ms != b->transitions.items[i].at_ms ||
+		    a->transitions.items[i].offset_s != b->transitions.items[i].offset_s)
+			return false;
+	return true;
+}
+
+/* A correction must reverse an amount on the business day on which it was counted. */
+static struct rc check_zone(const struct reference_set *set, const struct definition *d)
+{
+	int32_t earliest_day =
+		zone_history_day(catalog_zones(set->catalog), set->now_ms) + NOTICE_DAYS;
+	const struct definition *before = catalog_before(set->catalog, d->kind, d->id, d->from_ms);
+	const struct definition *after = catalog_near(set->catalog, d->kind, d->id, d->from_ms);
+	const struct company_defined *published = before ? before->record : NULL;
+	bool found;
+
+	if (!before || !after || is_same_zone(published, after->record) ||
+	    d->from_ms >= (earliest_day - 1) * MS_PER_DAY)
+		return OK;
+	TRY(has_events(set->session, true, &found));
+	if (!found)
+		return OK;
+	return rc_fail(RC_REFUSED,
+	               "the time zone cannot change for the events that were already sent, which "
+	               "count on the days of %.*s: set valid_from to %s or later, or send the "
+	               "events to a new installation",
+	               STR_ARG(published->timezone), period_of(PERIOD_DAY, earliest_day).text);
+}
+
 /* Compares the funnels at the time from which the record applies, or now if that is later. */
 static struct rc check_funnel(struct reference_set *set, const struct definition *d)
 {
@@ -226,7 +263,7 @@ static struct rc check_new_breakdown(const struct reference_set *set, const stru
                                      bool has_company)
 {
 	int32_t earliest_day =
-		zone_history_day(catalog_zones(set->catalog), set->now_ms) + BREAKDOWN_NOTICE_DAYS;
+		zone_history_day(catalog_zones(set->catalog), set->now_ms) + NOTICE_DAYS;
 	int64_t combinations = count_scopes(set, dimension_name(pair->first)) *
 	                       count_scopes(set, dimension_name(pair->second));
 	bool found = false;
@@ -285,6 +322,7 @@ struct rc company_check(struct reference_set *set)
 		TRY(check_change(
 			set, catalog_before(set->catalog, d->kind, d->id, latest_ms),
 			d->withdrawn ? catalog_near(set->catalog, d->kind, d->id, latest_ms) : d));
+		TRY(check_zone(set, d));
 		TRY(check_funnel(set, d));
 		TRY(check_breakdowns(set, catalog_before(set->catalog, d->kind, d->id, latest_ms),
 		                     catalog_near(set->catalog, d->kind, d->id, latest_ms)));

@@ -4,7 +4,7 @@
  *
  * Aggregates and plan windows are stored under the names of fiscal periods, so fiscal_year_start
  * cannot change after the first event. payable_from can then only be postponed, and a new breakdown
- * must start in the future. A changed funnel is allowed, but its consequences are
+ * or time zone must start in the future. A changed funnel is allowed, but its consequences are
  * added to the set's warnings.
  */
 #ifndef TALLY_REFERENCE_DATA_COMPANY_CHECK_H

@@ -158,42 +158,6 @@ static void check_end(const struct chain *chain, const struct definition *d,
 	                 WHEN_TEXT(&document->zones, back->from_ms));
 }
 
-/* ---- time zones --------------------------------------------------------------------------- */
-
-static bool is_same_zone(const struct company_defined *a, const struct company_defined *b)
-{
-	if (str_eq(a->timezone, b->timezone))
-		return true;
-	if (a->first_offset_s != b->first_offset_s || a->transitions.count != b->transitions.count)
-		return false;
-	for (uint32_t i = 0; i < a->transitions.count; i++)
-		if (a->transitions.items[i].at_ms != b->transitions.items[i].at_ms ||
-		    a->transitions.items[i].offset_s != b->transitions.items[i].offset_s)
-			return false;
-	return true;
-}
-
-/* Processed events keep their business day, so a new time zone would treat old and new events
- * differently near midnight. */
-static void check_zone(const struct chain *chain, const struct definition *d,
-                       const struct document *document, struct findings *f)
-{
-	const struct chain published = chain_published(chain);
-	const struct company_defined *company = d->record, *before;
-	const struct definition *other = chain_at(&published, d->from_ms);
-
-	other = other ? other : chain_alive(&published);
-	before = other ? other->record : NULL;
-	if (document->force || !before || !company->transitions.items ||
-	    is_same_zone(company, before))
-		return; /* An unknown zone has no transitions and is already reported. */
-	findings_error(f, d->where,
-	               "/timezone: the company's time zone is %.*s. Changing it to %.*s moves the "
-	               "start of each day, but existing results keep their dates. Pass --force to "
-	               "change it anyway",
-	               STR_ARG(before->timezone), STR_ARG(company->timezone));
-}
-
 void history_check(const struct chain *chain, const struct document *document, struct findings *f)
 {
 	for (const struct entry *e = chain->newest; e && e->is_new; e = e->older) {
@@ -205,8 +169,6 @@ void history_check(const struct chain *chain, const struct document *document, s
 			check_plan(chain, e, document, f);
 		if (d->kind->defined_type == &target_defined_type)
 			check_target(chain, d, document, f);
-		if (d->kind->defined_type == &company_defined_type)
-			check_zone(chain, d, document, f);
 		check_end(chain, d, document, f);
 	}
 }
