@@ -16,6 +16,7 @@
 struct placement {
 	struct str payee_id, unit_id;
 	int64_t at_ms;
+	struct str currency; /* If present, only this currency's exchange rate is meant. */
 };
 
 /* A callback that receives the counts that are in outdated units. */

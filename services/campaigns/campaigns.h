@@ -46,6 +46,8 @@ fold_fn on_booked, on_cost_recalculated;
 struct placement cost_placement(const struct cost *, const struct reference *);
 /* Returns true if the cost counts in other units than the reference data gives it. */
 bool cost_is_misplaced(const struct cost *, const struct reference *);
+/* Returns the amount that the published exchange rates give the cost. */
+int64_t cost_converted_minor(const struct cost *, const struct reference *);
 /* The result borrows its strings from the event. */
 struct cost cost_of_event(const struct event *, const struct reference *);
 /* Rejects an event that lacks a field which the schema cannot always require. */

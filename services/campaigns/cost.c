@@ -117,6 +117,19 @@ bool cost_is_misplaced(const struct cost *cost, const struct reference *ref)
 	return !units_equal(counted_units(cost, ref), units_of(cost, ref));
 }
 
+/* A cost stores only its day, so it can also have the rate at the end of that day. */
+int64_t cost_converted_minor(const struct cost *cost, const struct reference *ref)
+{
+	const struct zone *zone = reference_zone(ref, INT64_MAX);
+	struct conversion start = { cost->currency, zone_day_start(zone, cost->day) };
+	struct conversion end = { cost->currency, zone_day_start(zone, cost->day + 1) - 1 };
+
+	if (!cost->has_original ||
+	    conversion_repeat(ref, end, cost->original, cost->amount_minor) == cost->amount_minor)
+		return cost->amount_minor;
+	return conversion_repeat(ref, start, cost->original, cost->amount_minor);
+}
+
 /* A cost can be booked ahead, before a pair is added or removed. It is therefore reversed in the
  * pairs that counted it. The past days of a removed pair are left unchanged, because that pair
  * will never include them again. */
@@ -336,14 +349,15 @@ struct verdict on_cost_recalculated(const struct event *event, struct view *view
                                     const struct reference *ref, struct effects *out)
 {
 	const struct tallyworks_cost_recalculated *request = event->data;
-	struct cost *cost = view_at(view, 0);
+	struct cost *cost = view_at(view, 0), wanted = *cost;
 
 	if (request->restores_pin)
 		return restore_pin(cost, request->pin);
 	if (request->pin != ref->pin)
 		return SKIP("other reference data applies");
-	if (!cost_is_misplaced(cost, ref))
-		return SKIP("the units are unchanged");
-	recount(*cost, event, view, ref, out);
+	wanted.amount_minor = cost_converted_minor(cost, ref);
+	if (!cost_is_misplaced(cost, ref) && wanted.amount_minor == cost->amount_minor)
+		return SKIP("the units and the amount are unchanged");
+	recount(wanted, event, view, ref, out);
 	return APPLY;
 }

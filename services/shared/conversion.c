@@ -28,6 +28,16 @@ struct verdict conversion_apply(const struct reference *ref, struct conversion c
 	               : REJECT(REASON_BAD_MONEY, "/data/amount");
 }
 
+int64_t conversion_repeat(const struct reference *ref, struct conversion conversion,
+                          struct stated_amount stated, int64_t stored_minor)
+{
+	struct converted_amount converted;
+
+	return conversion_apply(ref, conversion, stated, &converted).kind == VERDICT_APPLY
+	               ? converted.amount_minor
+	               : stored_minor;
+}
+
 struct cost cost_as_stated(struct cost cost)
 {
 	cost.internal = NULL;

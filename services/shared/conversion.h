@@ -2,8 +2,8 @@
 /*
  * Converts opportunities and costs into the company's currency at the published exchange rate.
  *
- * Their documents store the converted amount, so that a reversal is exact even if the rate is
- * corrected later. The result borrows its strings from the arguments.
+ * Their documents store the converted amount, so that it can be reversed exactly when the rate is
+ * corrected. The result borrows its strings from the arguments.
  */
 #ifndef TALLY_SERVICES_CONVERSION_H
 #define TALLY_SERVICES_CONVERSION_H
@@ -34,6 +34,9 @@ static inline bool stated_amount_eq(struct stated_amount a, struct stated_amount
 struct str company_currency_at(const struct reference *, int64_t at_ms);
 /* Rejects the event if no rate applies, or if the converted amount is out of range. */
 conversion_fn conversion_apply;
+/* Returns the amount at the published rate, or `stored_minor` if it cannot be converted. */
+int64_t conversion_repeat(const struct reference *, struct conversion, struct stated_amount,
+                          int64_t stored_minor);
 /* Returns a stored cost with the amount and currency that its event stated. */
 struct cost cost_as_stated(struct cost);
 

@@ -16,7 +16,8 @@ struct str apply_result_text(const struct apply_result *result, struct arena *ar
 	put_count(&text, "retried events", result->retried);
 	put_count(&text, "recalculated orders", result->orders);
 	put_count(&text, "recalculated activities and visits", result->activities);
-	put_count(&text, "leads, costs and other records moved to other units", result->moved);
+	put_count(&text, "leads, costs and other records given other units or rates",
+	          result->moved);
 	put_count(&text, "recalculated closed windows", result->closed_windows);
 	if (result->needs_decision)
 		buf_printf(&text, "%sopen items stop payouts: see tallyctl items",

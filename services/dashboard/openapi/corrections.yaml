@@ -64,7 +64,7 @@ schemas:
       retried: integer | The number of retried events.
       orders: integer | The number of recalculated orders.
       activities: integer | The number of recalculated activities and visits.
-      moved: integer | The number of leads, costs and other records that moved to other organizational units.
+      moved: integer | The number of leads, costs and other records that received other organizational units or exchange rates.
       closed_windows: integer | The number of recalculated closed windows.
       needs_decision: boolean | True if the work has left open items that stop payouts.
   RecalculationRequest:

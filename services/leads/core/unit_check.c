@@ -16,16 +16,29 @@ struct units pinned_count_units(const struct reference *ref, const struct pinned
 	return placement_units(&then, count->placement);
 }
 
-bool unit_check_must_move(struct unit_check *check, struct placement placement, struct units stored,
-                          struct units wanted)
+static bool must_correct(struct unit_check *check, struct placement placement)
 {
-	if (units_equal(stored, wanted))
-		return false;
 	if (check->ctx)
 		check->has_moved = true;
 	else
 		check->outdated.visit(check->outdated.self, placement);
 	return check->ctx != NULL;
+}
+
+bool unit_check_must_move(struct unit_check *check, struct placement placement, struct units stored,
+                          struct units wanted)
+{
+	return !units_equal(stored, wanted) && must_correct(check, placement);
+}
+
+int64_t unit_check_conversion(struct unit_check *check, struct conversion conversion,
+                              struct stated_amount stated, int64_t stored_minor)
+{
+	struct placement rate = { .at_ms = conversion.rate_at_ms, .currency = stated.currency };
+	int64_t change_minor =
+		conversion_repeat(check->ref, conversion, stated, stored_minor) - stored_minor;
+
+	return change_minor && must_correct(check, rate) ? change_minor : 0;
 }
 
 bool unit_check_must_repin(struct unit_check *check, const struct pinned_count *count)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Compares the organizational units of stored counts with the reference data.
+ * Compares the organizational units and exchange rates of stored counts with the reference data.
  *
  * Each kind of item has one function that passes all its counts through a check. tally-leads uses
  * it to move the counts. A recalculation uses it to find the items, which are then not modified.
@@ -10,6 +10,7 @@
 #define TALLY_LEADS_UNIT_CHECK_H
 
 #include "services/leads/core/aggregates.h"
+#include "services/shared/conversion.h"
 
 struct unit_check {
 	const struct reference *ref;
@@ -44,6 +45,9 @@ bool unit_check_must_repin(struct unit_check *, const struct pinned_count *);
 /* Does the same for the stored units of an `area_id`. */
 bool unit_check_must_move_area(struct unit_check *, struct str area_id, int64_t at_ms,
                                const struct area *stored);
+/* Returns the difference that the caller must add to a converted amount. */
+int64_t unit_check_conversion(struct unit_check *, struct conversion, struct stated_amount,
+                              int64_t stored_minor);
 /* Moves the counts, and updates the stored scope. */
 void scope_move_units(const struct customer_context *, struct prospect_scope *stored, struct units,
                       const struct lead_figures *);

@@ -292,8 +292,27 @@ static void check_milestone(struct unit_check *check, struct milestone m)
 		unit_check_scope(check, m.scope, m.time_ms, &m.counts);
 }
 
+static void check_won_rate(struct unit_check *check, struct prospect_opportunity *deal)
+{
+	struct conversion conversion = { company_currency_at(check->ref, deal->won_ms),
+		                         deal->won_ms };
+	int64_t change_minor = unit_check_conversion(check, conversion, deal->won_original,
+	                                             deal->won_amount_minor);
+
+	if (!change_minor)
+		return;
+	deal->won_amount_minor += change_minor;
+	if (deal->internal.has_counted)
+		scope_count(check->ctx, &deal->internal.counted,
+		            &(struct lead_figures){ .won_amount_minor = change_minor });
+}
+
 void opportunity_check_units(struct unit_check *check, struct prospect_opportunity *deal)
 {
+	if (deal->has_original)
+		pipeline_check_rate(check, deal);
+	if (deal->has_won_original)
+		check_won_rate(check, deal);
 	check_milestone(check, opening(deal));
 	if (is_decided(deal))
 		check_milestone(check, outcome(deal));

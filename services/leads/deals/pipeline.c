@@ -61,6 +61,21 @@ void pipeline_check_units(struct unit_check *check, struct prospect_opportunity 
 		                 deal_changed_ms(opportunity), &forecast);
 }
 
+void pipeline_check_rate(struct unit_check *check, struct prospect_opportunity *opportunity)
+{
+	struct conversion conversion = { opportunity->currency, opportunity->opened_ms };
+	int64_t change_minor = unit_check_conversion(check, conversion, opportunity->original,
+	                                             opportunity->amount_minor);
+
+	if (!change_minor)
+		return;
+	if (opportunity->internal.has_expected_in)
+		count(check->ctx, opportunity, -1);
+	opportunity->amount_minor += change_minor;
+	if (opportunity->internal.has_expected_in)
+		count(check->ctx, opportunity, 1);
+}
+
 static void set_deadline(const struct customer_context *ctx,
                          struct prospect_opportunity *opportunity, struct countdown wanted)
 {

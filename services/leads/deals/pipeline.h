@@ -32,5 +32,7 @@ void opportunity_set_score(const struct customer_context *, struct str key,
 void pipeline_move(const struct customer_context *, struct prospect_opportunity *,
                    const struct prospect_scope *named);
 void pipeline_check_units(struct unit_check *, struct prospect_opportunity *);
+/* Checks the `amount` of an opportunity in a foreign currency. */
+void pipeline_check_rate(struct unit_check *, struct prospect_opportunity *);
 
 #endif

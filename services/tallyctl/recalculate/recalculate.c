@@ -87,7 +87,8 @@ static void put_text(const struct recalculate_result *result, struct invocation 
 		buf_printf(out, "%u activities and visits differ\n", result->activities.count);
 	if (result->misplaced)
 		buf_printf(out,
-		           "%" PRId64 " leads, costs and other records belong in other units\n",
+		           "%" PRId64
+		           " leads, costs and other records have outdated units or rates\n",
 		           result->misplaced);
 	if (result->pay.count)
 		buf_put_char(out, '\n');
@@ -268,7 +269,7 @@ const struct flag recalculate_flags[] = {
 	{ "--until", "TIME", "only orders placed before this date or time" },
 	{ "--payee", "ID", "only orders that this person or their team sold" },
 	{ "--plan", "ID", "only orders paid by this plan" },
-	{ "--units", NULL, "also move past sales, leads and costs to match backdated transfers" },
+	{ "--units", NULL, "also apply backdated transfers, and exchange rates to deals and costs" },
 	{ "--closed-windows", NULL, "has no effect, because closed windows are always included" },
 	{ "--customers", NULL,
 	  "include existing orders in the counts of new and repeat customers, without changing "

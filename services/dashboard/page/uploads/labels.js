@@ -223,8 +223,8 @@ teach({
 		"已重新计算 {0} 个活动和到访。",
 	],
 	applied_moved: [
-		"Leads, costs and other records moved to other units: {0}.",
-		"已将 {0} 条线索、费用等记录移至其他组织。",
+		"Leads, costs and other records given other units or rates: {0}.",
+		"已更新 {0} 条线索、费用等记录的组织或汇率。",
 	],
 	applied_closed_windows: ["Recalculated closed windows: {0}.", "已重新计算 {0} 个已结账周期。"],
 	workDecide: ["Decide the open items before the next payout", "请在下次发放前处理待决事项"],

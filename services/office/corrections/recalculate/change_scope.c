@@ -153,7 +153,12 @@ static void note_product(void *self, const struct record_difference *d)
 
 static void note_rate(void *self, const struct record_difference *d)
 {
-	note_price(self, &exchange_rate_defined_type, d);
+	struct scope_search *s = self;
+
+	note_price(s, &exchange_rate_defined_type, d);
+	if (d->before && d->after &&
+	    record_terms_differ(&exchange_rate_defined_type, d->before, d->after))
+		s->scope->rates_since_ms = MIN(s->scope->rates_since_ms, d->from_ms);
 }
 
 static bool has_row(const struct target_defined *target, const struct target_defined_row *like)
@@ -338,6 +343,7 @@ static struct scope_search search_of(struct change_scope *scope, const struct re
 		                        none,
 		                        none,
 		                        .units_since_ms = INT64_MAX,
+		                        .rates_since_ms = INT64_MAX,
 		                        .new_units = none };
 	return (struct scope_search){ .scope = scope,
 		                      .arena = arena,
@@ -404,14 +410,22 @@ bool change_scope_has_activity(const struct change_scope *scope, struct str paye
 	return false;
 }
 
+static bool placement_differs(const struct reference *a, const struct reference *b,
+                              struct placement placement)
+{
+	if (!placement.currency.ptr)
+		return !units_equal(placement_units(a, placement), placement_units(b, placement));
+	return !str_eq(reference_exchange_rate(a, placement.currency, placement.at_ms),
+	               reference_exchange_rate(b, placement.currency, placement.at_ms));
+}
+
 bool change_scope_moves(const struct change_scope *scope, struct placement placement)
 {
 	struct reference earlier = scope->reference;
-	struct units units = placement_units(&scope->reference, placement);
 
 	for (earlier.pin = scope->previous_pin; earlier.pin < scope->reference.pin;
 	     earlier.pin = reference_store_next_end(earlier.store, earlier.pin))
-		if (!units_equal(placement_units(&earlier, placement), units))
+		if (placement_differs(&earlier, &scope->reference, placement))
 			return true;
 	return false;
 }

@@ -27,6 +27,7 @@ struct change_scope {
 	struct id_map payees;     /* The payees whose windows can have other terms or targets. */
 	bool changes_areas;       /* Orders without sellers can count in other units. */
 	int64_t units_since_ms;   /* From then on, leads can count in other units. */
+	int64_t rates_since_ms;   /* From then on, a published exchange rate has been replaced. */
 	bool moves_units;         /* An existing unit has moved, at any time. */
 	struct id_map new_units;  /* A cost can name a unit that is not published yet. */
 };
@@ -38,7 +39,7 @@ struct order_range change_scope_orders(const struct change_scope *);
 bool change_scope_has_order(const struct change_scope *, const struct order *);
 bool change_scope_has_activity(const struct change_scope *, struct str payee_id,
                                struct str activity, int64_t at_ms);
-/* Returns true if the change gives the placement other units. */
+/* Returns true if the change gives the placement other units, or its currency another rate. */
 bool change_scope_moves(const struct change_scope *, struct placement);
 /* Returns the payees whose own orders include all that credit this payee, even as a manager. */
 struct str_list sellers_crediting(const struct reference *, struct str payee_id, struct arena *);

@@ -123,14 +123,25 @@ static void report_cost(struct misplaced_scan *scan, struct str id)
 	                                                  .data.cost = request });
 }
 
+static void select_cost_rate(struct misplaced_scan *scan, const struct cost *cost,
+                             struct str currency)
+{
+	select_placement(scan,
+	                 (struct placement){ .at_ms = cost_placement(cost, scan->search->ref).at_ms,
+	                                     .currency = currency });
+}
+
 static void visit_cost(void *self, struct str id, const void *record, struct arena *scratch)
 {
 	struct misplaced_scan *scan = self;
 	const struct reference *ref = scan->search->ref;
+	const struct cost *cost = record;
 
 	(void)scratch;
-	if (cost_is_misplaced(record, ref))
-		select_placement(scan, cost_placement(record, ref));
+	if (cost_is_misplaced(cost, ref))
+		select_placement(scan, cost_placement(cost, ref));
+	if (cost_converted_minor(cost, ref) != cost->amount_minor)
+		select_cost_rate(scan, cost, cost->original.currency);
 	report_cost(scan, id);
 }
 
@@ -149,6 +160,8 @@ static bool can_move(const struct misplaced_search *search, const struct worker 
 
 	if (!search->filter.units || search->filter.plan_id.ptr)
 		return false;
+	if (scope && scope->rates_since_ms != INT64_MAX)
+		return true;
 	if (worker == &campaigns_worker)
 		return scope ? scope->moves_units || scope->new_units.count
 		             : !search->filter.payee_id.ptr;
@@ -192,11 +205,13 @@ static struct rc search_documents(struct session *session, struct preview *previ
 static struct rc search_leads(struct session *session, const struct misplaced_search *search)
 {
 	SCOPED_STORE(store);
+	const struct change_scope *scope = search->scope;
 	struct recent_leads recent = { .needs_scan = true };
 	struct rc rc = OK;
 
-	if (search->scope)
-		rc = recent_leads_load(session, search->scope->units_since_ms, store, &recent);
+	if (scope)
+		rc = recent_leads_load(session, MIN(scope->units_since_ms, scope->rates_since_ms),
+		                       store, &recent);
 	if (rc_ok(rc) && (recent.needs_scan || recent.preview))
 		rc = search_documents(session, recent.preview, search, &leads_worker);
 	preview_free(recent.preview);
@@ -215,7 +230,8 @@ static struct rc can_move_costs(struct session *session, const struct change_sco
 	units = query_command(&q, "ZRANGE", STR("units:costs"),
 	                      (struct str[]){ STR("0"), STR("-1") }, 2);
 	TRY(query_run(&q));
-	*out = state == INDEX_NOT_BUILT || state == INDEX_REBUILDING;
+	*out = state == INDEX_NOT_BUILT || state == INDEX_REBUILDING ||
+	       scope->rates_since_ms != INT64_MAX;
 	for (unsigned i = 0; i < units->count; i++)
 		*out |= scope->moves_units ||
 		        id_map_find(&scope->new_units, owner_before_colon(units->items[i].text));
@@ -238,13 +254,16 @@ static void visit_unprocessed(void *self, const struct message *message)
 		              .unit_id = json_text_at(envelope.data, "unit_id") };
 	if (!date_parse(json_text_at(envelope.data, "day"), &cost.day))
 		cost.day = business_day(ref, envelope.event.time_ms);
-	if (cost.unit_id.len && str_eq(cost.cost_id, message->key))
+	if (!str_eq(cost.cost_id, message->key))
+		return;
+	if (cost.unit_id.len)
 		select_placement(scan, cost_placement(&cost, ref));
+	select_cost_rate(scan, &cost, json_text_at(envelope.data, "currency"));
 	report_cost(scan, cost.cost_id);
 }
 
 /* A publication does not wait for a stopped tally-campaigns, which will count its backlog under the
- * earlier reference data. The worker ignores a request for a cost that has the right units. */
+ * earlier reference data. The worker ignores a request for a cost that is already right. */
 static struct rc search_unprocessed_costs(struct session *session,
                                           const struct misplaced_search *search)
 {

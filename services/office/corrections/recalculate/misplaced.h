@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Finds the leads, visits, opportunities, complaints, enquiries, survey answers and costs that
- * count in other organizational units than the reference data gives them.
+ * have other organizational units or exchange rates than the reference data gives them.
  *
  * They have no index, so a backdated change scans Redis for the kinds of record that it can move.
  * There can be millions, so they are never listed in memory. Errors are those of session.h.
