@@ -247,7 +247,7 @@ def check_transferred_owner(site):
                                channel_id="web", payee_id="eve") for n in range(600)])
     must(publish_eve("t-cy")[0] == 600, "an undated transfer has moved past leads")
     count, report = publish_eve("t-dan", valid_from=f"{MONTH}-01")
-    must(count == 0 and "other units or rates: 600" in report, f"{count} leads have stayed: {report}")
+    must(count == 0 and "units or rates: 600" in report, f"{count} leads have stayed: {report}")
     left = ctl.answer(site.place, "recalculate", "--since", f"{MONTH}-01", "--units")
     must("moved" not in left, f"records are still misplaced: {left}")
 

@@ -137,7 +137,8 @@ def check_refunded_double_payment(place):
     """Each of three equal payments arrives first in one order, and s is refunded."""
     names = ("twice-rst", "twice-str", "twice-trs")
     for name in names:
-        ctl.send(place, [order(name, "dan"), *(payment(name, name + key, None) for key in name[-3:])])
+        payments = [payment(name, name + key, None) for key in name[-3:]]
+        ctl.send(place, [order(name, "dan"), *payments])
         send(place, refund(name, name + "s", None, amount=100_00))
     expect_stops(place, "2026-03", *(("payment_duplicated", name) for name in names))
     send(place, *(refund(name, name + "r", None, amount=100_00) for name in names))
