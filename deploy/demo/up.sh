@@ -55,6 +55,11 @@ write_environment() {
 make_private() {
 	umask 077
 	chmod 700 "$DEMO_DIR"
+	# The event tokens show that the key has been generated before.
+	if [ -e "$EVENT_TOKENS" ] && [ ! -s "$HASH_KEY" ]; then
+		die "$HASH_KEY is missing. Restore your copy, because with another key every hashed" \
+			"customer counts as new. If none is hashed, run: openssl rand -hex 32 >$HASH_KEY"
+	fi
 	if [ ! -s "$DEMO_DIR/broker.password" ] || [ ! -s "$DEMO_DIR/redis.password" ]; then
 		"$HERE/down.sh"
 	fi

@@ -91,6 +91,12 @@ def check_dead_worker(shell, tree):
     must("tally-balances has stopped" in printed and printed.endswith("failed\n"), printed)
 
 
+def check_lost_hash_key(shell):
+    printed = shell.run("mv local/hash.key saved.key\nmake start 2>&1 || echo failed\n"
+                        "ls local/hash.key 2>/dev/null || mv saved.key local/hash.key\n")
+    must("hash.key is missing" in printed and printed.endswith("failed\n"), printed)
+
+
 def read_blocks(name, ports):
     page = (ROOT / "docs" / name).read_text()
     return blocks_of(re.sub("|".join(ports), lambda port: ports[port[0]], page))
@@ -156,6 +162,7 @@ def test():
             must(follow(shell, tree, restore) == 1, "the restore must show the statement")
             must_need_credentials(tree / "local", settings)
             check_whole_product(shell, tree / "local", http_port + DASHBOARD_OFFSET)
+            check_lost_hash_key(shell)
             check_dead_worker(shell, tree)
             shell.run(cleanup.text)
             must_be_stopped(tree)
