@@ -271,12 +271,17 @@ static struct rc read_layout(struct redis_admin *admin, uint64_t *out)
 	return OK;
 }
 
+struct rc redis_admin_identify(struct redis_admin *admin, uint64_t *out)
+{
+	TRY_RETRYING(admin->round.options->retry, read_layout(admin, out));
+	return OK;
+}
+
 struct rc redis_admin_check_slots(struct redis_admin *admin)
 {
-	uint64_t layout = 0;
+	uint64_t layout;
 
-	TRY_RETRYING(admin->round.options->retry, read_layout(admin, &layout));
-	return OK;
+	return redis_admin_identify(admin, &layout);
 }
 
 /* A key that moves to a master which was scanned before is missed, and a cursor is valid only on

@@ -94,6 +94,8 @@ struct rc redis_admin_ask(struct redis_admin *, struct str topic, int32_t partit
                           const struct redis_ask *, unsigned count);
 struct rc redis_admin_take(struct redis_admin *, int32_t partitions, struct meta_row *metas_out,
                            unsigned count, struct arena *, struct redis_value *values_out);
+/* Returns a number that changes if Redis restarts, or its keys move to another server. */
+struct rc redis_admin_identify(struct redis_admin *, uint64_t *out);
 /* The single Redis, or a master of the cluster. */
 struct redis_server {
 	struct str address; /* of a master; else empty */

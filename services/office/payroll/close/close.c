@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "services/office/payroll/close/close.h"
 
+#include "common/base/failpoint.h"
 #include "services/lib/replay/stored_state.h"
 #include "services/lib/session/audit_changes.h"
 #include "services/lib/session/letter.h"
@@ -301,10 +302,18 @@ static struct rc inspect(struct closing *c)
 	return rc;
 }
 
-/* Even a short Redis outage counts, because Redis may have returned with older data. */
-static unsigned count_outages(const struct session *session)
+/* Fails if the results in Redis may be older than those for which the close has waited. */
+static struct rc refuse_interruption(struct closing *c)
 {
-	return session->kafka_retry.timeouts + session->redis_retry.failures;
+	uint64_t servers;
+
+	c->check_interrupted |=
+		!rc_ok(closing_identify_servers(c, &servers)) || servers != c->servers;
+	if (!c->check_interrupted)
+		return OK;
+	return rc_within((struct rc){ RC_TRY_AGAIN },
+	                 "%.*s was not closed, because its checks were interrupted; try again",
+	                 STR_ARG(c->month));
 }
 
 static struct rc commit(struct closing *c)
@@ -331,7 +340,6 @@ static bool plans_use(const struct closing *c, unsigned uses)
 /* Runs all checks of an open month, and fails with RC_TRY_AGAIN if one of them was interrupted. */
 static struct rc check_month(struct closing *c, const struct close_request *request)
 {
-	unsigned outages = count_outages(c->session);
 	struct rc rc = inspect(c);
 
 	/* Damage can make other checks fail, and can change the digest, so it is reported first. */
@@ -343,12 +351,7 @@ static struct rc check_month(struct closing *c, const struct close_request *requ
 	/* A forced close needs no preview, unless it must match one. */
 	if (request->force && !request->preview && !request->confirmed_digest.ptr)
 		rc = OK;
-	c->check_interrupted |= count_outages(c->session) != outages;
-	if (c->check_interrupted)
-		return rc_within(
-			(struct rc){ RC_TRY_AGAIN },
-			"%.*s was not closed, because its checks were interrupted; try again",
-			STR_ARG(c->month));
+	TRY(refuse_interruption(c));
 	if (!rc_ok(rc) || request->preview)
 		return rc;
 	if (c->result->blocked_by.ptr)
@@ -377,26 +380,37 @@ static struct rc wait_for_input(struct closing *c)
 	 * last step covers the prizes of an interrupted close. */
 	static const char *const pipeline[] = { "orders",     "leads",       "commissions",
 		                                "scoreboard", "commissions", NULL };
+	uint64_t servers;
 
 	TRY(read_order_offsets(c));
-	if (plans_use(c, USE_OWN_SCORE | USE_TEAM_SCORE | USE_WINDOW_FORMULA))
-		TRY(closing_wait(c, "campaigns"));
-	for (unsigned i = 0; pipeline[i]; i++)
-		TRY(closing_wait(c, pipeline[i]));
+	TRY(closing_identify_servers(c, &servers));
+	do {
+		c->servers = servers;
+		if (plans_use(c, USE_OWN_SCORE | USE_TEAM_SCORE | USE_WINDOW_FORMULA))
+			TRY(closing_wait(c, "campaigns"));
+		for (unsigned i = 0; pipeline[i]; i++)
+			TRY(closing_wait(c, pipeline[i]));
+		TRY(closing_identify_servers(c, &servers));
+	} while (servers != c->servers);
 	return OK;
 }
 
 static struct rc close_open_month(struct closing *c, const struct close_request *request)
 {
+	struct rc rc;
+
 	if (!request->preview)
 		TRY(payout_check_approval(c->snapshot, c->limits));
 	TRY(wait_for_input(c));
 	TRY(check_month(c, request));
-	if (request->preview)
-		return c->run ? OK : closing_reconcile(c, true);
-	TRY(closing_reconcile(c, false));
-	TRY(carried_items_store(c, &c->record));
-	return commit(c);
+	if (request->preview && c->run)
+		return OK;
+	FAIL_POINT("close-checked");
+	rc = closing_reconcile(c, request->preview);
+	if (rc_ok(rc) && !request->preview)
+		rc = carried_items_store(c, &c->record);
+	TRY(refuse_interruption(c));
+	return rc_ok(rc) && !request->preview ? commit(c) : rc;
 }
 
 /* Even a forced close needs these workers to process their input. */

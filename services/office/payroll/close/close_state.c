@@ -212,6 +212,13 @@ const struct statement_issued *closing_query_statement(const struct closing *c, 
 	return kept ? &kept->issued : QUERY_RECORD(q, statement_issued, key);
 }
 
+struct rc closing_identify_servers(const struct closing *c, uint64_t *out)
+{
+	TRY(redis_admin_identify(c->session->redis, out));
+	*out += c->session->kafka_retry.timeouts + c->session->redis_retry.failures;
+	return OK;
+}
+
 struct rc closing_wait(struct closing *c, const char *worker)
 {
 	const struct fleet *consumer_group = closing_consumer_group(c, worker);

@@ -45,6 +45,7 @@ struct closing {
 	int64_t started_at_ms; /* This is wall-clock time. */
 	bool check_failed;
 	bool check_interrupted; /* A check failed for a temporary reason. */
+	uint64_t servers;       /* closing_identify_servers() when the workers had caught up. */
 	struct open_items items;
 	struct id_map item_ids; /* This set keeps two checks from listing the same item. */
 	unsigned change_count;  /* The snapshot's payout_change_count during the checks. */
@@ -90,6 +91,9 @@ const struct statement_issued *closing_query_statement(const struct closing *, s
                                                        struct str payee_id, int32_t first_day);
 /* Waits until the worker has processed its current input, and sent the outputs for it. */
 struct rc closing_wait(struct closing *, const char *worker);
+/* Returns a number that changes with each outage, restart or failover. Redis may then have older
+ * data, so the caller must wait for the workers and read again. */
+struct rc closing_identify_servers(const struct closing *, uint64_t *out);
 /* Adds an issue with an amount in the company's currency. The subject is copied. */
 struct close_issue *closing_add_issue(struct closing *, enum close_issue_kind, struct str subject,
                                       int64_t amount_minor);

@@ -49,11 +49,15 @@ static struct rc try_read(struct session *session, const struct fleet *consumer_
                           struct arena *scratch, bool *done)
 {
 	const struct redis_read *r = self;
+	uint64_t before, after;
 
 	(void)scratch;
-	*done = true;
+	TRY(closing_identify_servers(r->closing, &before));
 	TRY(progress_reach(session, consumer_group, r->closing->deadline_ms));
-	return r->read(r->closing, r->out);
+	TRY(r->read(r->closing, r->out));
+	TRY(closing_identify_servers(r->closing, &after));
+	*done = before == after;
+	return OK;
 }
 
 /* Reads a worker's results when it has caught up, and also waits for a rebuild of Redis. */
@@ -300,10 +304,13 @@ static struct rc read_entries(struct closing *c, void *out)
 	return formula_inputs_add(&query, &request, 0, scores->entries);
 }
 
-/* Formulas can read aggregates, so they wait for tally-scoreboard and for a rebuild of its keys. */
+/* Formulas and scores read aggregates, so they wait for tally-scoreboard and its keys. */
 static struct rc prepare_entries(struct closing *c, struct pay_scores *out)
 {
-	if (!reference_has_window_formulas(&c->snapshot->reference))
+	const struct reference *ref = &c->snapshot->reference;
+
+	if (!reference_has_window_formulas(ref) &&
+	    !reference_plans_use(ref, USE_OWN_SCORE | USE_TEAM_SCORE, str_of(NULL, 0)))
 		return read_entries(c, out);
 	return read_complete("scoreboard", (struct redis_read){ c, read_entries, out });
 }
