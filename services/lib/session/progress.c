@@ -410,8 +410,8 @@ struct rc progress_await(struct session *session, const struct fleet *fleet, int
 	if (until_ms && report_ms != INT64_MAX) /* A deadline of 0 asks for one silent test. */
 		report_wait(session, fleet, started_ms);
 	return rc_fail(RC_TRY_AGAIN,
-	               "timeout: tally-%s has not caught up; check that it is running with "
-	               "tallyctl lag, then try again",
+	               "timeout: tally-%s has not caught up; find the cause with "
+	               "tallyctl doctor, then try again",
 	               fleet->worker->name);
 }
 
