@@ -34,7 +34,7 @@ workers:
   campaigns: {replicas: 2}
   balances: {replicas: 2}
 
-# At 500 events/s, all seven workers together use 0.13 cores and 250 MB (docs/operations/sizing.md).
+# At 500 events/s, all seven workers together use 0.16 cores and 260 MB (docs/operations/sizing.md).
 # A backlog needs about 130 MB per busy worker. For higher rates or autoscaling, request a whole
 # core, because more processes help only if each has a free core.
 resources:

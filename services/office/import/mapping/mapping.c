@@ -464,7 +464,7 @@ static struct rc parse_setting(struct mapping *mapping, struct str key, struct s
 			"unknown setting \"%.*s\": use source, empty, dates, decimal, "
 			"timezone, encoding, fill_down, group_column, conflicts, missing, exports, "
 			"order_date, quantities, prices, total_rows, shipping, doubts, reviewed, "
-			"repeated, old_leads, remainder, not_consent, "
+			"repeated, old_leads, remainder, not_consent, seller_aliases, "
 			"credit_numbers, sale_numbers, reversal_numbers or "
 			"unrelated_numbers, or start a section such as [orders]",
 			STR_ARG(key));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides how much of a file's paid or refunded total the inferred transfers must make up. A guess
- * becomes an open item. See "Live events and imports" in docs/reference/rules/versions.md. */
+ * becomes an open item. See docs/reference/rules/reconciliation.md. */
 #ifndef TALLY_IMPORT_TOTALS_H
 #define TALLY_IMPORT_TOTALS_H
 
