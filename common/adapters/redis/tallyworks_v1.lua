@@ -21,14 +21,15 @@ local function is_claimed(meta, claimer, claim)
 end
 
 -- A process that calls has not crashed, even if another one has taken the shard from it. `crashed`
--- has the transactional IDs that `tries` counts, each between two newlines.
-local function withdraw_crash(meta, claimer)
-	local crashed = redis.call('HGET', meta, 'crashed') or ''
+-- has the transactional IDs that `tries` counts, each between two newlines. Returns its new value.
+local function withdraw_crash(meta, crashed, claimer)
 	local from, to = string.find(crashed, '\n' .. claimer .. '\n', 1, true)
 	if from then
-		redis.call('HSET', meta, 'crashed', string.sub(crashed, 1, from) .. string.sub(crashed, to + 1))
+		crashed = string.sub(crashed, 1, from) .. string.sub(crashed, to + 1)
+		redis.call('HSET', meta, 'crashed', crashed)
 		redis.call('HINCRBY', meta, 'tries', -1)
 	end
+	return crashed
 end
 
 -- ARGV: our transactional.id, the one that this process left here before ('' for none),
@@ -46,16 +47,15 @@ local function claim(keys, args)
 		end
 		redis.call('HSET', meta, 'log', log)
 	end
-	withdraw_crash(meta, args[1])
-	withdraw_crash(meta, args[2])
 	local found = redis.call('HMGET', meta, 'claimer', 'released', 'trying', 'tried', 'cursor', 'fell',
 		'crashed')
+	local crashed = withdraw_crash(meta, withdraw_crash(meta, found[7] or '\n', args[1]), args[2])
 	local claimer, released, trying, tried = found[1] or '', found[2], found[3], found[4]
 	local died = claimer ~= '' and not released and claimer ~= args[1] and claimer ~= args[2]
 	local r = found[5] or ''
 	if died and trying and trying == tried then
 		redis.call('HINCRBY', meta, 'tries', 1)
-		redis.call('HSET', meta, 'crashed', (found[7] or '\n') .. claimer .. '\n')
+		redis.call('HSET', meta, 'crashed', crashed .. claimer .. '\n')
 	elseif died and trying then
 		redis.call('HSET', meta, 'tried', trying, 'tries', 1, 'crashed', '\n' .. claimer .. '\n')
 	end
@@ -114,7 +114,7 @@ end
 -- Returns the meta as it stands then.
 local function try(keys, args)
 	local meta = keys[1]
-	withdraw_crash(meta, args[1])
+	withdraw_crash(meta, redis.call('HGET', meta, 'crashed') or '', args[1])
 	if is_claimed(meta, args[1], args[2]) then
 		if args[3] == '' then
 			redis.call('HDEL', meta, 'trying')
