@@ -194,7 +194,7 @@ def continue_business(site, *causes):
                           for order_id in ("o-1", "o-2")], wait=False)
     send_events(site)
     site.run("period", "close", "2026-04",
-             *accepting("refused:id_conflict", "refused:over_refund", *causes))
+             *accepting("refused:id_conflict", "refused:not_json", "refused:over_refund", *causes))
     statements = [json.loads(record.value)["data"]
                   for record in kafka.read(site.place.brokers, site.place.topic("statements"))
                   if b'"statement.issued"' in record.value]
