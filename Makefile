@@ -20,7 +20,7 @@ unexport TALLY_KAFKA_SASL_MECHANISM TALLY_KAFKA_SASL_USERNAME TALLY_KAFKA_SASL_P
 .PHONY: setup-sso test-sso setup-kvrocks test-kvrocks budget test-failover dist test-long
 .PHONY: setup-postgresql test-postgresql upgrade-packages test-systemd test-kubernetes
 .PHONY: quick test-style test-all test-audit test-previous start setup-versions test-versions
-.PHONY: test-mixed-fleet
+.PHONY: test-mixed-fleet test-bulk
 
 help: ## list the commands
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | \
@@ -74,8 +74,11 @@ test: ## the quick tests, with real Kafka and Redis; ends with "N passed, N fail
 test-style: ## the checks of style, layering and documentation that need no build
 	@tests/run.sh style
 
-test-all: ## all tests except slow and long ones; those without servers run under sanitizers
+test-all: ## all tests except slow and long ones; most without servers run under sanitizers
 	@tests/run.sh
+
+test-bulk: ## only the longest case tests of test-all (TALLY_TEST_PRESET=dev: under sanitizers)
+	@tests/run.sh bulk
 
 test-slow: ## linters, browsers, guides, upgrades, broken environments and more seeds
 	@tests/run.sh slow

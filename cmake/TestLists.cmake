@@ -38,7 +38,25 @@ set(TALLY_TESTS_FIRST conformance/broker_trouble integration/add_a_worker integr
     integration/dashboard_browser integration/dashboard_balances integration/poison integration/demo
     integration/ladder_50k integration/released_state integration/marketing integration/same_facts
     integration/broadband integration/import_answers integration/import_review tidy/lint
-    sim/places sim/longer fuzz/requests fuzz/differential cases/versions cases/formula_equivalence)
+    sim/places sim/longer fuzz/requests fuzz/differential unit/import_proposals sim/sim
+    unit/publishing cases/leads)
+
+# These compare the results of many generated or replayed stories, and take about eight times as
+# long under the sanitizers. `make test-all` therefore runs them in the build of the integration
+# tests. They have the label bulk_LEVEL.
+set(TALLY_TESTS_BULK
+    cases/arrival
+    cases/divided_commission
+    cases/formula_equivalence
+    cases/histories
+    cases/late_payments
+    cases/lines
+    cases/monthly_commission
+    cases/orders
+    cases/plans
+    cases/record_versions
+    cases/statement_order
+    cases/versions)
 
 # Only `make test-long` runs these: faults under load, whole sample companies and another build of
 # the product. They have the label long_LEVEL.

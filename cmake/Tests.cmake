@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Tests: each level of the ladder is a folder tests/LEVEL, a ctest label LEVEL, slow_LEVEL or
-# long_LEVEL (TestLists.cmake), and a target tests_LEVEL. A test is a file test_*.c (linked with
+# Tests: each level of the ladder is a folder tests/LEVEL, a ctest label LEVEL, which can have
+# a prefix (TestLists.cmake), and a target tests_LEVEL. A test is a file test_*.c (linked with
 # the whole product and cmocka), test_*.py or test_*.sh below it; other .c files of a level are
 # helpers of its tests, those of tests/support are helpers of all.
 #
@@ -43,6 +43,8 @@ function(tally_test_properties test level)
     set(label slow_${level})
   elseif(test IN_LIST TALLY_TESTS_LONG)
     set(label long_${level})
+  elseif(test IN_LIST TALLY_TESTS_BULK)
+    set(label bulk_${level})
   elseif(test STREQUAL tidy/lint)
     set(label lint)
   elseif(test MATCHES "^integration/sso_") # These need the tools of `make test-sso`.

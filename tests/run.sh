@@ -5,7 +5,8 @@
 # "N passed, N failed" over all levels, followed by ", N skipped" if any were. The exit status is 1
 # when one failed or nothing ran.
 #
-# usage: tests/run.sh [level...]   default: unit schemas cases sim fuzz tidy conformance integration
+# usage: tests/run.sh [level...]
+#        default: unit schemas cases bulk sim fuzz tidy conformance integration;
 #        further: quick, the list of `make test`, which cannot be combined with other levels;
 #        slow and long, which the default leaves out (see cmake/TestLists.cmake); faults;
 #        style, the level tidy without a build or the linters, which cannot be combined either;
@@ -102,12 +103,12 @@ build() {
 }
 
 # run_levels PRESET JOBS LEVEL...: one ctest over these levels; its counts are added up. A filter
-# finds slow and long tests, too.
+# finds slow, long and bulk tests, too.
 run_levels() {
 	local preset=$1 jobs=$2 report labels status=0 excluded=()
 	shift 2
 	report=$PWD/build/$preset/junit-$suite-${#reports[@]}.xml
-	labels="^${TALLY_TEST_FILTER:+(slow_|long_)?}($(IFS='|' && echo "$*"))\$"
+	labels="^${TALLY_TEST_FILTER:+(slow_|long_|bulk_)?}($(IFS='|' && echo "$*"))\$"
 	if [ -n "${TALLY_TEST_AFTER_QUICK:-}" ] && [ "$preset" != dev ]; then
 		excluded=(-LE '^quick$')
 	fi
@@ -259,11 +260,12 @@ run_style() {
 
 run_full() {
 	local level style=() dev=() real=() built=() shared='' threads='' unhurried=''
-	[ $# -gt 0 ] || set -- unit schemas cases sim fuzz tidy conformance integration
+	[ $# -gt 0 ] || set -- unit schemas cases bulk sim fuzz tidy conformance integration
 	for level in "$@"; do
 		case $level in
 		unit | schemas | cases | sim | fuzz) dev+=("$level") ;;
 		tidy) [ -n "${TALLY_TEST_AFTER_QUICK:-}" ] || style+=(tidy) ;;
+		bulk) real+=(bulk_cases) ;;
 		conformance | integration) real+=("$level") shared=1 ;;
 		slow | long) # fewer at a time: many of them are about timeouts
 			if [ "$level" = slow ]; then

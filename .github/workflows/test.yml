@@ -35,6 +35,8 @@ jobs:
             variables: DEMO_SIZE=large
           - targets: test-all
             variables: TALLY_TEST_PRESET=release
+          - targets: test-bulk
+            variables: TALLY_TEST_PRESET=dev
           - targets: budget
           - targets: test-slow
           - targets: test-long
