@@ -30,7 +30,7 @@ set(TALLY_TESTS_ALONE conformance/store_trouble integration/hand_over integratio
 # These take the place of two.
 set(TALLY_TESTS_WIDE integration/add_a_worker integration/cluster integration/fault_matrix
     integration/ctl_explain integration/dashboard_balances integration/dashboard_browser
-    integration/managed_kafka)
+    integration/managed_kafka tidy/lint)
 # These begin first, in this order.
 set(TALLY_TESTS_FIRST conformance/broker_trouble integration/add_a_worker integration/upgrade
     integration/fault_matrix integration/cluster integration/strained integration/redis_emptied
@@ -75,6 +75,7 @@ set(TALLY_TESTS_LONG
     integration/out_of_memory
     integration/reseller
     integration/strained
+    integration/upgrade
     unit/workbook_libreoffice)
 
 # Only `make test-slow` runs these: upgrades, broken environments, browsers, the guides other than
@@ -90,7 +91,6 @@ set(TALLY_TESTS_SLOW
     integration/avro_bridge
     integration/backfill
     integration/backup
-    integration/backup_released
     integration/backup_series
     integration/breakdowns
     integration/browser_clicks
@@ -166,7 +166,6 @@ set(TALLY_TESTS_SLOW
     integration/redis_readers
     integration/redis_resharding
     integration/redis_sentinel
-    integration/released_state
     integration/reports
     integration/reports_browser
     integration/scorecard_pay
@@ -175,7 +174,6 @@ set(TALLY_TESTS_SLOW
     integration/stuck_client
     integration/tls
     integration/try
-    integration/upgrade
     integration/upgrade_fields
     integration/version_conflicts
     integration/window_changes

@@ -58,7 +58,7 @@ function(tally_test_properties test level)
     ENVIRONMENT_MODIFICATION "PATH=path_list_prepend:${python_folder}"
     WORKING_DIRECTORY "${CMAKE_SOURCE_DIR}"
     ENVIRONMENT "TALLY_TEST_BUILD=${CMAKE_BINARY_DIR};TALLY_TEST_BIN=${CMAKE_BINARY_DIR}/bin")
-  if(label MATCHES "^(lint|slow_sim)$") # These run at a low priority beside the slow tests.
+  if(label MATCHES "^(lint|slow_sim)$")
     set_tests_properties(${test} PROPERTIES TIMEOUT 5400)
   endif()
   if(level MATCHES "^(conformance|integration)$")

@@ -15,7 +15,7 @@ from pathlib import Path
 import results
 
 BUILDS = Path(__file__).resolve().parents[1] / "build"
-SUITES = ("style", "quick", "all", "slow", "background")
+SUITES = ("style", "quick", "all", "slow")
 # Each of these labels has its own make target, which runs all tests with that label.
 SEPARATE_LABELS = "^(faults|kvrocks|long_.*|postgresql|server_versions|sso)$"
 

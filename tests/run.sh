@@ -20,7 +20,8 @@
 #        TALLY_TEST_JOBS (tests of real parts at a time, which wait most of their time: 6, of slow
 #        ones 4), FAULTS (what of the fault matrix is tried: tests/faults/test_faults.py),
 #        TALLY_TEST_AFTER_QUICK=1 (do not repeat `make test-style`, or the tests with servers that
-#        `make test` has run)
+#        `make test` has run), TALLY_TEST_LAST_START (a Unix time, after which the remaining
+#        integration tests are reported as skipped; their order is then random)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=deploy/local/lib.sh
@@ -28,7 +29,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # Of level threads: processes that come and go, an emptied Redis, all that HTTP answers.
 readonly THREADS='^conformance/[a-z]+_|/(ladder_three|redis_emptied|dashboard|prometheus)$'
-readonly BACKGROUND_REPORT=$PWD/build/dev/junit-background.xml
 passed=0
 failed=0
 skipped=0
@@ -93,7 +93,7 @@ configure_preset() {
 build() {
 	local preset=$1 level log=build/$1/build.log targets=(programs)
 	shift
-	for level in "$@"; do targets+=("tests_${level#*_}"); done
+	for level in "${@/#lint/tidy}"; do targets+=("tests_${level#*_}"); done
 	echo "== building $preset"
 	configure_preset "$preset"
 	cmake --build --preset "$preset" --target "${targets[@]}" -j "$(nproc)" >"$log" 2>&1 || {
@@ -117,7 +117,8 @@ run_levels() {
 	set -m # a process group of its own, so that an interrupt can end all of it
 	ctest --test-dir "build/$preset" -C all -L "$labels" --output-on-failure --no-tests=ignore \
 		--test-output-size-passed 1000000 --test-output-size-failed 10000000 "${excluded[@]}" \
-		-j "$jobs" --output-junit "$report" ${TALLY_TEST_FILTER:+-R "$TALLY_TEST_FILTER"} &
+		-j "$jobs" --output-junit "$report" ${TALLY_TEST_FILTER:+-R "$TALLY_TEST_FILTER"} \
+		${TALLY_TEST_LAST_START:+--schedule-random} &
 	running=$!
 	set +m
 	wait $running || status=$?
@@ -200,23 +201,17 @@ start_real() {
 	export BROKER_WAIT=${BROKER_WAIT:-180} # of tests' own brokers: other tests run beside
 }
 
-# run_background LABELS LEVEL...: builds the sanitizer tests of the levels, and runs the tests whose
-# label matches the expression LABELS. These must have no deadlines, because they get only the CPU
-# time that other tests leave unused. Linux divides CPU time between sessions before it considers
-# nice values, and each server has its own session, so this job's session needs a low priority too.
-run_background() {
+# build_background LEVEL...: builds the sanitizer tests of the levels with the CPU time that other
+# tests leave unused. Linux divides CPU time between sessions before it considers nice values, and
+# each server has its own session, so this job's session needs a low priority too.
+build_background() {
 	renice -n 19 -p $$ >/dev/null
 	echo 19 2>/dev/null >/proc/self/autogroup || true
-	build dev "${@:2}"
-	# Failed tests are counted from the report.
-	[ -z "$1" ] || ctest --test-dir build/dev -C all -L "^($1)\$" -R "${TALLY_TEST_FILTER:-.}" \
-		-j "$(nproc)" --no-tests=ignore --output-on-failure \
-		--output-junit "$BACKGROUND_REPORT" || [ -e "$BACKGROUND_REPORT" ]
+	build dev "$@"
 }
 
-start_background() { # LABELS LEVEL...
+start_background() { # LEVEL...
 	mkdir -p build/dev
-	rm -f "$BACKGROUND_REPORT"
 	setsid tests/run.sh --background "$@" >build/dev/background.log 2>&1 &
 	background=$!
 }
@@ -228,10 +223,6 @@ finish_background() {
 	background=
 	cat build/dev/background.log
 	[ $status = 0 ] || die "the background job ended with status $status"
-	if [ -e "$BACKGROUND_REPORT" ]; then
-		reports+=("$BACKGROUND_REPORT")
-		count "$BACKGROUND_REPORT" 0
-	fi
 }
 
 # One seed serves all tests, so that a whole run can be repeated.
@@ -259,7 +250,7 @@ run_style() {
 }
 
 run_full() {
-	local level style=() dev=() real=() built=() shared='' threads='' unhurried=''
+	local level style=() first=() dev=() real=() shared='' threads=''
 	[ $# -gt 0 ] || set -- unit schemas cases bulk sim fuzz tidy conformance integration
 	for level in "$@"; do
 		case $level in
@@ -269,16 +260,13 @@ run_full() {
 		conformance | integration) real+=("$level") shared=1 ;;
 		slow | long) # fewer at a time: many of them are about timeouts
 			if [ "$level" = slow ]; then
-				dev+=(slow_schemas slow_fuzz) style+=(slow_tidy)
-				unhurried='lint|slow_sim' built+=(sim)
+				first+=(lint slow_sim slow_schemas slow_fuzz) style+=(slow_tidy)
 			fi
 			real+=("${level}_conformance" "${level}_integration")
 			shared=1 real_preset=${TALLY_TEST_PRESET:-release}
 			TALLY_TEST_JOBS=${TALLY_TEST_JOBS:-4}
-			# This broker runs long enough to profit from the JVM's optimizing compiler.
-			shared_jvm=${shared_jvm:--XX:TieredStopAtLevel=4}
 			;;
-		lint) dev+=(tidy) unhurried=${unhurried:-lint} ;;
+		lint) first+=(lint) style+=(tidy) ;;
 		faults) # breaks servers of its own
 			real+=("$level") real_preset=${TALLY_TEST_PRESET:-release}
 			;;
@@ -292,12 +280,18 @@ run_full() {
 		run_levels dev "$(nproc)" "${style[@]}"
 	fi
 	choose_seed
-	if [ ${#dev[@]} -gt 0 ]; then start_background "$unhurried" "${dev[@]}" "${built[@]}"; fi
+	if [ ${#first[@]} -gt 0 ]; then
+		build dev "${first[@]}"
+		run_levels dev "$(nproc)" "${first[@]}"
+	fi
+	if [ ${#dev[@]} -gt 0 ]; then start_background "${dev[@]}"; fi
 	if [ -n "$threads" ]; then
 		deploy/setup/setup.sh tsan
 		build tsan conformance
 	fi
 	if [ ${#real[@]} -gt 0 ]; then build "$real_preset" "${real[@]}"; fi
+	# Many tests keep the broker busy for long enough to profit from the JVM's optimizing compiler.
+	[ -n "${TALLY_TEST_FILTER:-}" ] || shared_jvm=${shared_jvm:--XX:TieredStopAtLevel=4}
 	[ -z "$shared" ] || start_real
 	if [ ${#real[@]} -gt 0 ]; then
 		run_real "${real[@]}"
@@ -325,4 +319,4 @@ main() {
 	[ $failed = 0 ]
 }
 
-if [ "${1:-}" = --background ]; then run_background "${@:2}"; else main "$@"; fi
+if [ "${1:-}" = --background ]; then build_background "${@:2}"; else main "$@"; fi

@@ -74,6 +74,10 @@ class Run(unittest.TestCase):
         self.assertEqual(lines[0], "== make test-style")
         self.assertIn("== slowest: integration/kill 9 s", lines[lines.index("== make test-helm"):])
 
+    def test_skipped_tests_are_repeated_at_the_end(self):
+        lines, _ = run({"test_slow": "0 == skipped: integration/tls: NOT RUN"})
+        self.assertEqual(lines[-2], "== skipped: integration/tls: NOT RUN")
+
     def test_retries_are_repeated_at_the_end(self):
         lines, status = run({"test_all": "0 == retried: integration/kill"})
         self.assertEqual((lines[-2], status), ("== retried: integration/kill", 0))

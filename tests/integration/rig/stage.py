@@ -141,4 +141,8 @@ def run(test: object) -> int:
 
 
 def main(test: object) -> None:
+    # The variable is removed, so that a test which has started also runs its child processes.
+    if time.time() > float(os.environ.pop("TALLY_TEST_LAST_START", "inf")):
+        print("NOT RUN: the earlier tests took too long")
+        sys.exit(77)
     sys.exit(run(test))
