@@ -30,13 +30,14 @@ set(TALLY_TESTS_ALONE conformance/store_trouble integration/hand_over integratio
 # These take the place of two.
 set(TALLY_TESTS_WIDE integration/add_a_worker integration/cluster integration/fault_matrix
     integration/ctl_explain integration/dashboard_balances integration/dashboard_browser
-    integration/managed_kafka tidy/lint)
+    integration/managed_kafka integration/released_state tidy/lint)
 # These begin first, in this order.
-set(TALLY_TESTS_FIRST conformance/broker_trouble integration/add_a_worker integration/upgrade
+set(TALLY_TESTS_FIRST integration/released_state integration/backup_released
+    conformance/broker_trouble integration/add_a_worker integration/upgrade
     integration/fault_matrix integration/cluster integration/strained integration/redis_emptied
     integration/out_of_memory integration/tls integration/ctl_explain integration/ctl_repair
     integration/dashboard_browser integration/dashboard_balances integration/poison integration/demo
-    integration/ladder_50k integration/released_state integration/marketing integration/same_facts
+    integration/ladder_50k integration/marketing integration/same_facts
     integration/broadband integration/import_answers integration/import_review tidy/lint
     sim/places sim/longer fuzz/requests fuzz/differential unit/import_proposals sim/sim
     unit/publishing cases/leads)

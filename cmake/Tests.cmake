@@ -64,6 +64,9 @@ function(tally_test_properties test level)
   if(level MATCHES "^(conformance|integration)$")
     set_tests_properties(${test} PROPERTIES TIMEOUT 1800)
   endif()
+  if(test STREQUAL integration/released_state) # It upgrades every release, one after another.
+    set_tests_properties(${test} PROPERTIES TIMEOUT 3000)
+  endif()
   if(level STREQUAL integration)
     set_property(TEST ${test} APPEND PROPERTY
                  ENVIRONMENT "PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/integration")

@@ -17,6 +17,7 @@ from fixtures import ctl
 from fixtures.environment import Log, said
 from fixtures.small_site import COMMISSION, MONTH, REFUSED, Site
 from rig import compaction, free_port, kafka, offsets, program
+from rig.payouts import accepting
 from rig.redis import Redis
 from rig.stage import Stage, main, must
 from rig.workers import Worker, tallyctl
@@ -230,7 +231,7 @@ def expired_outputs(stage):
     site.run("repair", "--yes")
     with site.workers():
         site.sell(SALES)
-        site.run("period", "close", MONTH)
+        site.run("period", "close", MONTH, *accepting("refused:not_json"))
     must(site.total("statements", "payable") == len(SALES) * COMMISSION, "the pay is wrong")
 
 
