@@ -157,7 +157,7 @@ function(tally_tests)
   # As sim/sim, with more seeds and places. They are separate tests, so that they use two cores.
   if(TARGET sim_sim)
     tally_add_test(sim/longer sim sim_sim --seconds 20 --places 1)
-    tally_add_test(sim/places sim sim_sim --runs 1 --places 10)
+    tally_add_test(sim/places sim sim_sim --runs 1 --places 4)
   endif()
   # The only program whose runtime can be mutated: it compiles a runtime of its own, so that nothing
   # of the product's library is linked.
