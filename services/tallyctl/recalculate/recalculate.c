@@ -269,7 +269,7 @@ const struct flag recalculate_flags[] = {
 	{ "--until", "TIME", "only orders placed before this date or time" },
 	{ "--payee", "ID", "only orders that this person or their team sold" },
 	{ "--plan", "ID", "only orders paid by this plan" },
-	{ "--units", NULL, "also apply backdated transfers, and exchange rates to deals and costs" },
+	{ "--units", NULL, "also apply backdated transfers, and new rates to deals and costs" },
 	{ "--closed-windows", NULL, "has no effect, because closed windows are always included" },
 	{ "--customers", NULL,
 	  "include existing orders in the counts of new and repeat customers, without changing "
