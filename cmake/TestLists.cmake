@@ -32,7 +32,7 @@ set(TALLY_TESTS_WIDE integration/add_a_worker integration/cluster integration/fa
     integration/ctl_explain integration/dashboard_balances integration/dashboard_browser
     integration/managed_kafka integration/released_state tidy/lint)
 # These begin first, in this order.
-set(TALLY_TESTS_FIRST integration/released_state integration/backup_released
+set(TALLY_TESTS_FIRST integration/released_state
     conformance/broker_trouble integration/add_a_worker integration/upgrade
     integration/fault_matrix integration/cluster integration/strained integration/redis_emptied
     integration/out_of_memory integration/tls integration/ctl_explain integration/ctl_repair
@@ -92,6 +92,7 @@ set(TALLY_TESTS_SLOW
     integration/avro_bridge
     integration/backfill
     integration/backup
+    integration/backup_released
     integration/backup_series
     integration/breakdowns
     integration/browser_clicks

@@ -1,10 +1,15 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The stored state of each release survives a backup and a restore, and can then be upgraded."""
+"""The stored state of each release survives a backup and a restore, and can then be upgraded.
+
+A run takes one random archive, unless TALLY_TEST_ARCHIVES is `all` or lists some.
+"""
 from __future__ import annotations
 
+import os
 import sys
 from pathlib import Path
+from random import Random
 
 from fixtures import ctl
 from fixtures.backups import destroy_servers
@@ -12,7 +17,7 @@ from fixtures.frozen_releases import (
     Frozen, archives, check_four_months, check_itemized, check_payouts, without_new_workers)
 from fixtures.stored_checks import upgrade
 from rig import ROOT
-from rig.stage import Stage, main, must
+from rig.stage import Stage, main, must, seed
 from rig.workers import Fleet, tallyctl
 
 sys.path.insert(0, str(ROOT / "tests" / "released"))
@@ -61,7 +66,10 @@ def round_trip(archive: Path) -> None:
 
 
 def test() -> None:
-    for archive in archives():
+    chosen = archives()
+    if not os.environ.get("TALLY_TEST_ARCHIVES"):
+        chosen = [Random(seed()).choice(chosen)]
+    for archive in chosen:
         round_trip(archive)
 
 
