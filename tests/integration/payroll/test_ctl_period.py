@@ -96,8 +96,11 @@ def must_begin_with_what_is_lacking(place: Place) -> None:
     must("was closed before" in said[-1] and len(said) == 3, f"{said}")
     must(said[0] == "not in the statements of 2026-03:", f"{said}")
     must("order.cancelled of o-8 waits for order.created" in said[1], f"{said}")
+    ctl.send_odd(place, "no event", "\x1b[2J")
+    ctl.settle(place)
     listed = tallyctl(place, "items").stdout
     must("event of \\x1b[2J was refused: " in listed, listed)
+    tallyctl(place, "items", "accept", "--cause", "refused:not_json", "--reason", "a test")
 
 
 def break_off(place: Place, draw: random.Random) -> int:
@@ -368,7 +371,6 @@ def test() -> None:
                                                  ("o-3", "p-4", 90000))
                 for one in (ctl.created(order, payee, amount), ctl.paid(order, "y", amount))] + [
                     ctl.created("o-7", "p-9", 700000), ctl.paid("o-8", "y", 500)])
-            ctl.send_odd(place, "no event", "\x1b[2J")
             fleet.settle()
             must_close(stage, place)
             must_pay(stage, place)
