@@ -15,7 +15,7 @@ const struct sim_seed sim_seeds[] = {
 	{ .app = "counter", .mutant = "no_idle_check", .seed = 32 },
 	{ .app = "counter", .mutant = "rebuild_under_new_logic", .seed = 16 },
 	{ .app = "counter", .mutant = "due_early", .seed = 38 },
-	{ .app = "orders", .mutant = "added_in_place", .seed = 1074 },
+	{ .app = "orders", .mutant = "added_in_place", .seed = 509 },
 	{ .app = "counter", .mutant = "flush_without_compare", .seed = 18 },
 	{ .app = "counter", .mutant = "load_without_compare", .seed = 282 },
 	{ .app = "counter", .mutant = "torn_unmarked", .seed = 556 },
