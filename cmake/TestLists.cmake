@@ -42,7 +42,7 @@ set(TALLY_TESTS_FIRST integration/released_state
     sim/places sim/longer fuzz/requests fuzz/differential unit/import_proposals sim/sim
     unit/publishing cases/leads)
 
-# These compare the results of many generated or replayed stories, and take about eight times as
+# These compare the results of many generated or replayed stories, and take several times as
 # long under the sanitizers. `make test-all` therefore runs them in the build of the integration
 # tests. They have the label bulk_LEVEL.
 set(TALLY_TESTS_BULK
