@@ -16,7 +16,8 @@
 struct placement {
 	struct str payee_id, unit_id;
 	int64_t at_ms;
-	struct str currency; /* If present, only this currency's exchange rate is meant. */
+	/* If this is present, the placement identifies this currency's exchange rate at that time. */
+	struct str currency;
 };
 
 /* A callback that receives the counts that are in outdated units. */

@@ -196,7 +196,8 @@ void effects_discard(struct effects *, const struct entity *, struct str id, con
 /* Reports a control record in the same way. Advancing to worker->recovers_since sends it. */
 void effects_recover(struct effects *, const struct record_type *, struct str key,
                      const void *control);
-/* Returns true in that replay. Its state is discarded, so it can keep more than a worker does. */
+/* Returns true during a replay that collects these reports. The replay's documents are never
+ * stored, so a handler can keep more fields in them than its logic version does. */
 bool effects_are_recovered(const struct effects *);
 
 /* An earlier event, held by an entity, that is refused now: its original bytes go to the DLQ. */

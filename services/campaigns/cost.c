@@ -117,7 +117,8 @@ bool cost_is_misplaced(const struct cost *cost, const struct reference *ref)
 	return !units_equal(counted_units(cost, ref), units_of(cost, ref));
 }
 
-/* A cost stores only its day, so it can also have the rate at the end of that day. */
+/* A cost stores its day but not its time. If the rate changed during that day, an amount at the
+ * later rate is therefore kept. */
 int64_t cost_converted_minor(const struct cost *cost, const struct reference *ref)
 {
 	const struct zone *zone = reference_zone(ref, INT64_MAX);

@@ -65,7 +65,7 @@ static void move_items(struct unit_check *check, struct item_ids ids)
 	customer_items_store(ctx, loaded);
 }
 
-/* A void has already subtracted the assignment at the time of its renewal. */
+/* A voided lead is skipped, because its assignment was subtracted on the day of the renewal. */
 static struct verdict restore_renewed(struct prospect_lead *lead,
                                       const struct tallyworks_item_recalculated *request)
 {
