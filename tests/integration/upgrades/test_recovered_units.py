@@ -85,7 +85,9 @@ def send_leads(stage, place, key):
 def on_day(days, hour, kind, key, **data):
     key, value = event(kind, key, hour, lead_id=key, **data)
     day = date.fromisoformat(ctl.DAY) + timedelta(days=days)
-    return key, value | {"id": f"{kind}/{day}", "time": f"{day}T{hour:02}:00:00Z"}
+    # Logic version 8 reopens a lead only for an event that declares format 8.
+    return key, value | {"id": f"{kind}/{day}", "time": f"{day}T{hour:02}:00:00Z",
+                         "dataschema": "urn:tallyworks:events:8"}
 
 
 def reopen(stage, place, days, *histories):
