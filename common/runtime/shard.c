@@ -501,8 +501,8 @@ bool shard_is_quiet(const struct shard *s)
 {
 	if (!s->owned)
 		return true;
-	bool folds =
-		s->chunk.busy && s->awaited_pin < 0; /* before a marker the next owner goes on */
+	/* The next owner continues a chunk that waits for a marker or for another shard's trial. */
+	bool folds = s->chunk.busy && s->awaited_pin < 0 && !shard_waits_for_other_trial(s);
 	if (folds || s->carried || s->ready || s->open || s->gathering.batches || s->flushing ||
 	    s->flush_due)
 		return false;

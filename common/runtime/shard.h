@@ -316,6 +316,8 @@ void shard_tick_timers(struct shard *, int64_t now_ms, int64_t wall_ms, struct s
 bool shard_begin_trial(struct shard *);
 /* Above K: may records be taken, and below which offset? */
 bool shard_trial_allows(const struct shard *, int64_t *until);
+/* Returns true while another shard of the process tries its records. */
+bool shard_waits_for_other_trial(const struct shard *);
 void shard_tick_trial(struct shard *, int64_t now_ms, struct shard_update *);
 /* False: another process has replaced our claim. */
 bool shard_tried(struct shard *, const struct happening *, int64_t now_ms);

@@ -36,8 +36,8 @@ int64_t shard_tell_ms(const struct shard *s)
 	int64_t every = s->setting->tell_interval_ms;
 	if (s->sums.count == 0)
 		return INT64_MAX;
-	if (s->setting->draining || s->setting->telling || s->trial.danger.until ||
-	    shard_flush_queue_is_full(s))
+	if (s->setting->draining || s->setting->telling || s->setting->trying ||
+	    s->trial.danger.until || shard_flush_queue_is_full(s))
 		return 0;
 	if (s->setting->backlog_sums_ms)
 		return s->setting->backlog_sums_ms;

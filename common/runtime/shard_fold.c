@@ -507,7 +507,7 @@ static bool wants_load(struct shard *s, struct item *item)
 void shard_fold(struct shard *s, int64_t now_ms, struct shard_update *u)
 {
 	struct chunk *c = &s->chunk;
-	if (!c->busy || s->load_ticket)
+	if (!c->busy || s->load_ticket || shard_waits_for_other_trial(s))
 		return;
 	struct intake_setting intake = { s->setting->worker,  s->setting->batches->topic,
 		                         s->partition,        s->partitions,
@@ -568,7 +568,7 @@ bool shard_wants_records(const struct shard *s, int64_t *until)
 	bool full = shard_flush_queue_is_full(s) && !shard_is_untold(s);
 	/* In a rebuild R is written first: a load that is compared with no R proves nothing. */
 	return s->owned && s->state == SHARD_RUNNING && s->input_cursor >= 0 && !s->chunk.busy &&
-	       !s->ready && !full && !s->replay_differs;
+	       !s->ready && !full && !s->replay_differs && !shard_waits_for_other_trial(s);
 }
 
 void shard_taken(struct shard *s, int64_t now_ms, struct shard_update *u)

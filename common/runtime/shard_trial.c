@@ -13,8 +13,9 @@
  * record, and K's metadata names its offset from then on, so a rebuild refuses it
  * unread.
  *
- * One shard of a process at a time: a death says nothing about two of them. Behind
- * the danger the shard goes at full speed again. Source: docs/internals/architecture.md "Poison".
+ * A death cannot be attributed to one of two shards, so the other shards of the process
+ * fold nothing during a trial. Behind the danger all shards run at full speed again.
+ * Source: docs/internals/architecture.md "Poison".
  */
 #include "common/base/limits.h"
 #include "common/base/log.h"
@@ -69,6 +70,11 @@ bool shard_begin_trial(struct shard *s)
 	       skip(s, m->tried.from);
 }
 
+bool shard_waits_for_other_trial(const struct shard *s)
+{
+	return s->setting->trying && s->setting->trying != s;
+}
+
 bool shard_trial_allows(const struct shard *s, int64_t *until)
 {
 	const struct trial *t = &s->trial;
@@ -115,7 +121,7 @@ void shard_tick_trial(struct shard *s, int64_t now_ms, struct shard_update *u)
 	bool at_end = s->caught_up && !s->chunk.busy;
 	if (!t->danger.until || t->ticket || now_ms < t->retry_ms || position < s->output_cursor)
 		return;
-	if (s->setting->trying && s->setting->trying != s)
+	if (shard_waits_for_other_trial(s))
 		return;
 	s->setting->trying = s;
 	if (t->step_until) {

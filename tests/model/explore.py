@@ -16,8 +16,9 @@ the version stands beside the output number in K's metadata and beside R in Redi
 Some records kill whoever folds them (poison). After a death the next owner goes in small steps: it
 writes which offsets it tries, folds them, takes that back, commits, then tries the next; a death
 in between narrows the range down, and at three deaths of one offset alone its record is skipped,
-which K's metadata remembers. An expelled process and its successor can take a shard from each other
-in turns, so a death is withdrawn when the process that it was counted for calls Redis again.
+which K's metadata remembers. The process folds no other shard meanwhile. An expelled process and
+its successor can take a shard from each other in turns, so a death is withdrawn when the process
+that it was counted for calls Redis again.
 
 Sums go out later than the batches they come from: a window gathers them, and now and then a batch
 carries all of it. K's metadata says how far sums were told, and Redis is never flushed beyond, so a
@@ -71,6 +72,7 @@ MUTANTS = {
     'no-idle-check': 'nobody looks whether R is where it was left',
     'offsets-outside': 'K moves when the offsets are sent, not at the commit',
     'no-turns': 'the shards of a process try at the same time, so one is charged with the other',
+    'no-pause': 'a shard that is not in danger folds while another shard tries',
     'no-withdrawal': 'a death stays counted although its process is alive',
     'skipped-forgotten': 'what is skipped as poison is not in K\'s metadata',
     'told-forgotten': 'a replay takes all sums below K for told',
@@ -80,13 +82,13 @@ MUTANTS = {
 }
 
 # Seeds that showed a mutant; after a change of the model `--mutants` finds new ones. Of the last
-# four it is one in many thousands: `--mutants --runs 50000 NAME`.
+# five it is one in many thousands: `--mutants --runs 50000 NAME`.
 CAUGHT_BY = {
     'load-without-compare': 515, 'keep-after-refusal': 267, 'no-own-wait': 1321,
     'rebuild-under-new-logic': 121, 'no-generation': 519, 'no-epochs': 102,
     'unknown-is-committed': 74, 'no-idle-check': 171,
     'epochs-before-metadata': 5343, 'no-turns': 11907, 'absent-is-empty': 3360,
-    'no-withdrawal': 708080578550,
+    'no-withdrawal': 708080578550, 'no-pause': 315055214,
 }
 
 
@@ -483,6 +485,8 @@ class Process:
     def fold_batch(self, shard):
         world, rng = self.world, self.world.rng
         behind = shard.position < shard.K
+        if self.trying not in (None, shard) and not {'no-turns', 'no-pause'} & world.mutants:
+            return
         if shard.danger and not behind and not self.may_try(shard):
             return
         if any(b.shard is shard for b in self.queue):

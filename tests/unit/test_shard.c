@@ -1278,6 +1278,25 @@ static void shards_try_one_after_the_other(void **state)
 	assert_null(rig.setting.trying);
 }
 
+static void other_shards_fold_nothing_during_a_trial(void **state)
+{
+	(void)state;
+	const struct rig_claim died = { .claimer = "other", .died = true, .log_end = 1 };
+	const struct rig_claim safe = { .claimer = "other", .released = true, .log_end = 1 };
+	struct message m = deposit(0, 1);
+	int64_t until;
+	rig_run(&rig, 0, &safe);
+	rig_run(&rig, 1, &died);
+	assert_true(wants(&until));
+	assert_int_equal(rig_tick(&rig, 1), ASK_TRY);
+	assert_false(wants(&until));
+	assert_int_equal(rig_take(&rig, 0, &m, 1, 1, true), 0);
+	assert_int_equal(rig_tick(&rig, 0), 0);
+	assert_true(shard_is_quiet(s));
+	rig_happened(&rig, rig_happening(HAPPENED_LOST, 1, 0));
+	assert_int_not_equal(rig_tick(&rig, 0), 0);
+}
+
 /* ---- timers ------------------------------------------------------------------------------ */
 
 static struct message with_due(int64_t offset, unsigned nth, int64_t due_ms)
@@ -1695,6 +1714,7 @@ static const struct CMUnitTest tests[] = {
 	T(deaths_narrow_it_down_to_poison),
 	T(too_much_poison_refuses),
 	T(shards_try_one_after_the_other),
+	T(other_shards_fold_nothing_during_a_trial),
 	T(the_index_is_compared_with_R),
 	T(a_due_timer_is_appended_once_and_folded_once),
 	T(what_moved_or_went_away_is_not_appended),
