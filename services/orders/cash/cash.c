@@ -61,7 +61,9 @@ const struct order_transfer *transfer_lost_payment(const struct order_cash *cash
 	    payment->implied)
 		return NULL;
 	if (payment->removal)
-		return payment->removal->source == SOURCE_IMPORT ? NULL : payment;
+		return payment->removal->source != SOURCE_IMPORT || transfer_is_live(refund)
+		               ? payment
+		               : NULL;
 	return payment->deleted ? payment : NULL;
 }
 

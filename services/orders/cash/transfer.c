@@ -71,6 +71,53 @@ static struct order_transfer *find(const struct order *order, const struct order
 	return named;
 }
 
+/* Returns the newest transfer that has these IDs, with or without an import's suffix. */
+static const struct order_transfer *find_newest(const struct order_cash *cash,
+                                                struct str payment_id, struct str refund_id)
+{
+	for (uint32_t i = cash->transfers.count; i-- > 0;) {
+		const struct order_transfer *t = &cash->transfers.items[i];
+
+		if (str_eq(revision_base(t->payment_id), payment_id) &&
+		    str_eq(revision_base(t->refund_id), refund_id))
+			return t;
+	}
+	return NULL;
+}
+
+/* A live producer does not know the ID under which an import has corrected a payment, so its
+ * refunds and later voids are redirected to that revision. */
+static struct held redirect_to_revision(const struct folding *f, const struct order_cash *cash,
+                                        struct held fact)
+{
+	const struct order_transfer *named = cash_find(cash, fact.payment_id, str_of(NULL, 0));
+	const struct order_transfer *revision, *refund;
+
+	if (fact.has_as_of_ms || !f->rules->tracks_removal(source_digest(fact.source)) || !named ||
+	    !named->removal || named->removal->source != SOURCE_IMPORT ||
+	    (is_void(&fact) ? fact.time_ms <= named->removal->time_ms : !fact.refund_id.ptr))
+		return fact;
+	revision = find_newest(cash, fact.payment_id, str_of(NULL, 0));
+	refund = fact.refund_id.ptr ? find_newest(cash, fact.payment_id, fact.refund_id) : NULL;
+	if (refund && is_void(&fact))
+		fact.refund_id = refund->refund_id;
+	if (!revision->removal)
+		fact.payment_id = revision->payment_id;
+	return fact;
+}
+
+/* An import sends the refunds of a corrected payment again, possibly with other values. */
+static bool repeats_imported_refund(const struct order_cash *cash, const struct held *fact,
+                                    const struct held *redirected)
+{
+	const struct order_transfer *refund;
+
+	if (is_void(fact) || str_eq(fact->payment_id, redirected->payment_id))
+		return false;
+	refund = find_newest(cash, fact->payment_id, fact->refund_id);
+	return refund && !transfer_is_live(refund);
+}
+
 static struct order_transfer *find_or_add(struct cash_draft *d, const struct held *fact)
 {
 	struct order_transfer *t = find(d->f->order, &d->cash, fact);
@@ -368,28 +415,37 @@ static int64_t uncovered_minor(const struct order_doubt_list *doubts)
 	return sum_minor;
 }
 
-/* The refund of a voided payment counts nowhere, but the close must see it. An import moves the
- * refunds of a payment that it voids. */
-static bool ignores_refunds(const struct folding *f, const struct order_transfer *payment)
+/* The refund of a voided payment counts nowhere, but the close must see it. An import accounts for
+ * its own refunds of a payment that it voids. */
+static bool ignores_refund(const struct folding *f, const struct order_transfer *payment,
+                           const struct order_transfer *refund, const struct held *fact)
 {
-	return payment->removal && !payment->version &&
-	       !f->rules->tracks_removal(payment->removal->source);
+	if (!payment->removal || payment->version ||
+	    f->rules->tracks_removal(payment->removal->source))
+		return false;
+	return !f->rules->tracks_removal(source_digest(fact->source)) ||
+	       (is_void(fact) && !refund->amount_minor);
 }
 
-static struct verdict draft_event(const struct folding *f, const struct held *fact,
+static struct verdict draft_event(const struct folding *f, const struct held *sent,
                                   struct cash_draft *d)
 {
 	const struct order_transfer *payment;
 	struct order_transfer *t;
+	struct held redirected;
+	const struct held *fact = &redirected;
 	int64_t before_minor;
 
 	*d = cash_open(f);
+	redirected = redirect_to_revision(f, &d->cash, *sent);
+	if (repeats_imported_refund(&d->cash, sent, fact))
+		return SKIP("the order already has this refund");
 	before_minor = uncovered_minor(&d->cash.doubts);
 	t = find_or_add(d, fact);
 	payment = t->refund_id.ptr ? cash_find(&d->cash, t->payment_id, str_of(NULL, 0)) : NULL;
 	if (fact->has_as_of_ms)
 		report_version(&d->cash, t, fact, effects_arena(f->out));
-	else if (payment && ignores_refunds(f, payment))
+	else if (payment && ignores_refund(f, payment, t, fact))
 		return SKIP("payment voided");
 	else if (is_void(fact))
 		TRY_VERDICT(report_void(f, t, fact));
