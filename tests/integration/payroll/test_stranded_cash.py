@@ -161,6 +161,44 @@ def check_payments_of_deleted_orders(place):
     expect_stops(place, "2026-03")
 
 
+def imported(*events):
+    return [one | {"source": "/import"} for one in events]
+
+
+def check_live_cash_after_an_import(place):
+    """An import removes one payment and two orders, of which only `undone` has no live cash."""
+    names = ("removed", "dropped", "undone")
+    ctl.send(place, imported(
+        *(event("order.created", name, "03-02", None, channel_id="web", amount=100_00,
+                currency="CNY", splits=[{"payee_id": "ann", "weight": 1}]) for name in names),
+        payment("removed", "removed", None), payment("undone", "undone", None),
+        void("removed", "removed", None),
+        *(event("order.voided", name, "03-02", None, reason="import") for name in names[1:])))
+    expect_stops(place, "2026-03")
+    send(place, refund("removed", "removed", None, "03-12"), payment("dropped", "dropped", None))
+    expect_stops(place, "2026-03", ("refund_orphaned", "removed"), ("payment_orphaned", "dropped"))
+    send(place, void("removed", "removed", None, refund_id="ref-removed"),
+         void("dropped", "dropped", None))
+    expect_stops(place, "2026-03")
+
+
+def check_payment_in_two_orders(place):
+    """The source `/till` has only these orders, and `/bank` also splits one payment."""
+    def paid(source, order_id, name, amount=100_00):
+        return [one | {"source": source}
+                for one in (order(order_id, "ann"), payment(order_id, name, None, amount=amount))]
+
+    sales = {"till-1": ("/till", "t"), "till-2": ("/till", "t"), "bank-1": ("/bank", "u"),
+             "bank-2": ("/bank", "u"), "part-1": ("/bank", "v", 60_00),
+             "part-2": ("/bank", "v", 40_00), **{f"own-{n}": ("/bank", f"w{n}") for n in range(16)}}
+    send(place, *(one for name, (source, *rest) in sales.items()
+                  for one in paid(source, name, *rest)))
+    expect_stops(place, "2026-03", ("payment_duplicated", "bank-1"),
+                 ("payment_duplicated", "till-1"))
+    send(place, *(event("order.voided", name, "03-10", None, reason="a test") for name in sales))
+    expect_stops(place, "2026-03")
+
+
 def check_renumbered_order(place):
     send(place, order("m-1", "cy"), order("m-2", "cy", as_of="03-10"),
          *(one for name in ("m-1", "m-2") for one in (contract(name, "k-m"), payment(name, "m"))))
@@ -210,6 +248,8 @@ def test():
             check_move_under_new_id(place)
             check_refunded_double_payment(place)
             check_payments_of_deleted_orders(place)
+            check_live_cash_after_an_import(place)
+            check_payment_in_two_orders(place)
             check_renumbered_order(place)
             check_tied_contracts(place)
             expect(settled(close(place, "2026-03")),

@@ -28,7 +28,8 @@ struct transfer {
 
 struct transfer_source {
 	struct str key;
-	unsigned orders, orders_with_copies;
+	unsigned orders;
+	unsigned copies;     /* This counts each transfer whose ID is also in another order. */
 	unsigned last_order; /* This is the number of the latest order that `orders` counts. */
 	bool reuses_ids;
 };
@@ -39,8 +40,9 @@ struct transfer_copies {
 	struct transfer first;
 	struct str first_order_id;
 	struct str_list other_order_ids;
+	unsigned other_count; /* Unlike the list, this keeps growing for a reused ID. */
 	bool is_reused, is_repeated;
-	bool has_equal_amounts;
+	bool has_equal_amounts, has_equal_values;
 };
 
 /* The payments that have the amount and time of a watched payment. */
@@ -109,14 +111,19 @@ static void add_copy(struct transfer_copies *copies, struct str order_id,
 	const struct transfer *first = &copies->first;
 	bool is_repeated = repeats(first, transfer) || repeats(transfer, first);
 
-	if (copies->is_reused || str_eq(order_id, copies->first_order_id) ||
+	if (str_eq(order_id, copies->first_order_id) ||
 	    str_list_has(&copies->other_order_ids, order_id))
+		return;
+	copies->other_count++;
+	if (copies->is_reused)
 		return;
 	copies->is_reused = !(is_repeated || may_have_moved(first, transfer)) ||
 	                    copies->other_order_ids.count == MAX_MOVES;
 	copies->is_repeated =
 		is_repeated && (copies->is_repeated || !copies->other_order_ids.count);
 	copies->has_equal_amounts |= first->amount_minor == transfer->amount_minor;
+	copies->has_equal_values |= first->amount_minor == transfer->amount_minor &&
+	                            first->time_ms == transfer->time_ms;
 	LIST_APPEND(arena, copies->other_order_ids, arena_str(arena, order_id));
 }
 
@@ -341,7 +348,7 @@ static void count_copies(const struct moved_transfers *m)
 		if (!copies->other_order_ids.count)
 			continue;
 		source = source_of(m, copies);
-		source->orders_with_copies += 1 + copies->other_order_ids.count;
+		source->copies += 1 + copies->other_count;
 		source->reuses_ids |= copies->is_reused;
 	}
 }
@@ -375,7 +382,8 @@ static bool was_left_open(const struct closing *c, const struct transfer_copies 
 	       str_list_has(&previous->open_orders, copies->other_order_ids.items[0]);
 }
 
-/* Equal versions are enough evidence. Other copies need a source whose IDs are otherwise unique. */
+/* Equal versions are enough evidence. Other copies need a source whose IDs are mostly unique, and
+ * a single exact copy cannot show the opposite, however few orders the source has. */
 static bool has_moved(const struct moved_transfers *m, const struct transfer_copies *copies)
 {
 	const struct transfer_source *source;
@@ -385,8 +393,8 @@ static bool has_moved(const struct moved_transfers *m, const struct transfer_cop
 	if (copies->is_repeated || was_left_open(m->closing, copies))
 		return true;
 	source = source_of(m, copies);
-	return !source->reuses_ids &&
-	       source->orders_with_copies * ORDERS_PER_COPY <= source->orders;
+	return source->copies * ORDERS_PER_COPY <= source->orders ||
+	       (source->copies == 2 && copies->has_equal_values);
 }
 
 struct rc moved_transfers_report(struct moved_transfers *m, const struct fleet *orders)

@@ -113,15 +113,20 @@ static void add_orphaned_refunds(const struct order_scan *scan)
 	}
 }
 
-/* The cash that an order's own row has stated as a total is deleted with that row. */
-static bool is_orphaned(const struct order *order, const struct order_payment *payment)
+/* The cash that an order's own row has stated as a total is deleted with that row. An import's void
+ * has the order's time, and covers only imported payments. */
+static bool is_orphaned(const struct order *order, const struct order_payment *payment,
+                        const struct sent_transfer *sent)
 {
 	bool is_total = transfer_id_is_level(payment->payment_id) ||
 	                transfer_id_is_inferred(payment->payment_id, str_of(NULL, 0));
+	bool is_later = payment->time_ms > order->voided_at_ms;
 
-	return payment->refunded_minor < payment->amount_minor &&
-	       record_orphans_payment(order, payment->time_ms) &&
-	       (!is_total || payment->time_ms > order->voided_at_ms);
+	if (payment->refunded_minor >= payment->amount_minor)
+		return false;
+	if (record_orphans_payment(order, payment->time_ms))
+		return !is_total || is_later;
+	return !is_total && is_later && sent->source != SOURCE_UNKNOWN;
 }
 
 /* The voids and refunds of a held payment are held too. */
@@ -149,7 +154,7 @@ static void add_cash_of_deleted_order(const struct order_scan *scan)
 				sent_transfer_of(order, (struct cash_part){ TRANSFER_PART_OF(p) })
 		};
 
-		if (is_orphaned(order, p))
+		if (is_orphaned(order, p, &stranded.payment))
 			add_stranded(scan, stranded);
 		FOR_EACH (const struct order_refund, r, order->refunds) {
 			if (!str_eq(r->payment_id, p->payment_id))
