@@ -421,6 +421,25 @@ static struct rc prepare_undo(struct job *job)
 	return OK;
 }
 
+/* A failed total suggests an incomplete export, whose missing records were not deleted. A file of
+ * sales without rows can be an export of credit notes that has the same layout. */
+static void protect_missing_records(struct job *job)
+{
+	if (!missing_voids(&job->mapping))
+		return;
+	if (job->input.has_failed_total)
+		IMPORT_WARN(
+			&job->context,
+			"missing records are not voided, because the rows differ from their total");
+	else if (baseline_is_empty_period(&job->baseline, 1U << SECTION_ORDERS))
+		IMPORT_WARN(&job->context,
+		            "a file without rows voids no sales: to remove an order, "
+		            "import its row with --void");
+	else
+		return;
+	job->mapping.policies[POLICY_MISSING] = MISSING_WARN;
+}
+
 static struct rc run(struct job *job)
 {
 	struct import_context *context = &job->context;
@@ -437,13 +456,7 @@ static struct rc run(struct job *job)
 		context->assumptions = &job->assumptions;
 	}
 	TRY(request->undo ? prepare_undo(job) : read_files(&job->input, &job->choice));
-	/* A failed total suggests an incomplete export, whose missing records were not deleted. */
-	if (job->input.has_failed_total && missing_voids(&job->mapping)) {
-		job->mapping.policies[POLICY_MISSING] = MISSING_WARN;
-		IMPORT_WARN(
-			context,
-			"missing records are not voided, because the rows differ from their total");
-	}
+	protect_missing_records(job);
 	TRY(prepare_reference(job));
 	TRY(labels_resolve(&job->input));
 	TRY(import_workers_find(&job->baseline));

@@ -116,6 +116,31 @@ def a_kept_order_does_not_hide_its_receipt(im):
                      bank=table(PAYMENTS, bank[0])), "b2", "B-2")
 
 
+def headings_alone_cover_a_period(im):
+    covers = ("--covers", "2020-08")
+    sales, receipts = table(INVOICES), table(RECEIPTS)
+    im.applies(None, {}, data=table(INVOICES, "I-8,2020-08-01,Ana,1000"))
+    im.applies(None, {"Ana": 100}, data=table(RECEIPTS, "R-8,2020-08-05,I-8,1000"))
+    must_lack(im.applies(None, {}, data=receipts))
+    must_lack(im.applies(None, {}, *covers, data=receipts), "R-8")
+    im.applies(None, {"Ana": -100}, *covers, *VOID, data=receipts)
+    must("I-8" not in str(ctl.answer(im.place, "items")["items"]), "the void left an item")
+    must_lack(im.applies(None, {}, *covers, *VOID, data=sales), "I-8")
+    must("I-8" in str(ctl.answer(im.place, "items")["items"]), "no item stops the payout")
+
+
+def live_events_follow_a_corrected_receipt(im):
+    load(im, "mixed", "orders", ORDERS, [f"x{n},2020-09-01,Ana,900" for n in (1, 2)], {})
+    for amount, pay in ((800, 160), (900, 20)):
+        load(im, "mixed", "payments", PAYMENTS,
+             [f"X-{n},x{n},2020-09-05,{amount}" for n in (1, 2)], {"Ana": pay})
+    before = im.pay().total()
+    im.correct("payment.refunded", "x1", payment_id="X-1", refund_id="back", amount=300_00,
+               currency="USD")
+    im.correct("payment.voided", "x2", payment_id="X-2", reason="bounced")
+    must(im.pay().total() - before == -120_00, f"{before}, {im.pay()}")
+
+
 def the_stop_for_stored_orders_names_payments(im):
     for data in (table("Voucher No,Date,Invoice No,Sales Rep,Amount", "V-1,2020-01-20,I-1,Ana,400"),
                  table("Date,Invoice No,Seller,Amount", "2020-01-20,I-1,Ana,400")):
@@ -132,6 +157,8 @@ def test():
         negative_receipts_belong_to_the_receipts,
         one_of_two_files_returns,
         a_kept_order_does_not_hide_its_receipt,
+        headings_alone_cover_a_period,
+        live_events_follow_a_corrected_receipt,
         the_stop_for_stored_orders_names_payments,
     ))
 

@@ -81,3 +81,9 @@ void baseline_note_files(struct baseline *baseline, const struct message *messag
 	         (!baseline->newer_ms || started_ms < baseline->newer_ms))
 		baseline->newer_ms = started_ms;
 }
+
+bool baseline_is_empty_period(const struct baseline *baseline, unsigned sections)
+{
+	return !baseline->input->rows && baseline->input->covered_days.exists &&
+	       (baseline_sections(baseline) & sections);
+}

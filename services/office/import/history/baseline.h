@@ -137,6 +137,11 @@ struct order_baseline *baseline_order(struct baseline *, const struct import_rec
 struct rc baseline_check_history(struct baseline *, enum record_kind);
 /* Returns the kinds of sections that read the files, as bits. */
 unsigned baseline_sections(const struct baseline *);
+#define SALE_SECTIONS (1U << SECTION_ORDERS | 1U << SECTION_CREDIT_NOTES)
+#define ORDER_SECTIONS \
+	(SALE_SECTIONS | 1U << SECTION_PAYMENTS | 1U << SECTION_REFUNDS | 1U << SECTION_CREDITS)
+/* Returns true if files for any of these sections cover a stated period with headings alone. */
+bool baseline_is_empty_period(const struct baseline *, unsigned sections);
 /* Returns true if the files look like an earlier export than the one from which the event was
  * imported: they share much of its period, but end sooner. */
 bool baseline_is_older(const struct baseline *, const struct message *);

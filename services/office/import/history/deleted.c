@@ -94,6 +94,9 @@ struct deletions *deletions_new(struct baseline *baseline)
 			d->listings[kind].is_mapped |= lists(source, kind);
 			d->listings[kind].has_orders |=
 				lists(source, kind) && source->mapped[SECTION_ORDERS];
+			d->listings[kind].is_by_own_date |= lists(source, kind) &&
+			                                    !source->mapped[SECTION_ORDERS] &&
+			                                    baseline->input->covered_days.exists;
 		}
 	return d;
 }
@@ -485,9 +488,7 @@ static void resolve_transfers(const struct deletions *d, const struct tracked_or
 /* One import can read invoices and credit notes from two files, of which only one returns. */
 static bool lacks_file_of(const struct baseline *baseline, const struct past_export *past)
 {
-	unsigned sale_sections = 1U << SECTION_ORDERS | 1U << SECTION_CREDIT_NOTES;
-
-	return (past->sections & sale_sections & ~baseline_sections(baseline)) != 0;
+	return (past->sections & SALE_SECTIONS & ~baseline_sections(baseline)) != 0;
 }
 
 /* The decision about a missing order includes its transfers. Files without sales cannot lack an

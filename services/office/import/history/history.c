@@ -368,8 +368,11 @@ struct rc history_load(struct baseline *baseline)
 
 	TRY(stored_orders_visit(baseline, "finding stored orders", NULL, survey_order, &scan));
 	survey_receipts(&scan);
-	if (scan.earliest_ms == INT64_MAX)
+	if (scan.earliest_ms == INT64_MAX && !baseline_is_empty_period(baseline, ORDER_SECTIONS))
 		return OK;
+	baseline->coverage.has_sales |= baseline_is_empty_period(baseline, 1U << SECTION_ORDERS);
+	baseline->coverage.has_credit_notes |=
+		baseline_is_empty_period(baseline, 1U << SECTION_CREDIT_NOTES);
 	if (baseline->input->covered_days.exists)
 		include_time(&scan, baseline->input->covered_days.first * MS_PER_DAY);
 	TRY(input_read_since(baseline->context->session, &orders->consumer_group,

@@ -12,12 +12,15 @@
 
 struct rc import_workers_find(struct baseline *baseline)
 {
+	bool concerns_orders = baseline->input->records[RECORD_RECEIPT].first ||
+	                       baseline_is_empty_period(baseline, ORDER_SECTIONS);
+
 	for (enum record_kind kind = 0; kind <= RECORD_LAST_STORED; kind++) {
 		const struct worker *worker = import_worker(kind);
 		struct destination *destination = &baseline->destinations[kind];
 
 		if (!baseline->input->records[kind].first &&
-		    !(kind == RECORD_ORDER && baseline->input->records[RECORD_RECEIPT].first))
+		    !(kind == RECORD_ORDER && concerns_orders))
 			continue;
 		destination->consumer_group.worker = worker;
 		if (baseline->context->session->in_memory)
