@@ -284,8 +284,24 @@ def corrected_exports(company):
         company.close(end)
 
 
+def corrected_exports_and_live_refunds(company):
+    """The refunds name payments that an export has corrected, and so renamed."""
+    company.import_options = ["--conflicts", "overwrite"]
+    sections = [name for name in trader_exports.COLUMNS if name != "refunds"]
+    wrong = copy.deepcopy(company.sales)
+    for invoice in wrong:
+        invoice.payments = [(day, amount - company.random.choice((0, 1_00, 2_00)))
+                            for day, amount in invoice.payments]
+    company.load(wrong, sections=sections)
+    company.load(company.sales, sections=sections)
+    refunds = [one for one in trader.events(company.sales) if one["type"] == "payment.refunded"]
+    company.send(refunds * 2)
+    company.close(*MONTH_ENDS)
+
+
 ROUTES = (clean_events, delayed_closes, late_events, shuffled_events, corrected_events, one_export,
-          daily_overlapping_exports, split_and_repeated_exports, corrected_exports)
+          daily_overlapping_exports, split_and_repeated_exports, corrected_exports,
+          corrected_exports_and_live_refunds)
 
 
 def follow_route(stage, facts, route):
