@@ -1287,14 +1287,19 @@ static void other_shards_fold_nothing_during_a_trial(void **state)
 	int64_t until;
 	rig_run(&rig, 0, &safe);
 	rig_run(&rig, 1, &died);
-	assert_true(wants(&until));
+	assert_int_equal(rig_take(&rig, 0, &m, 1, 1, true), ASK_LOAD);
 	assert_int_equal(rig_tick(&rig, 1), ASK_TRY);
-	assert_false(wants(&until));
-	assert_int_equal(rig_take(&rig, 0, &m, 1, 1, true), 0);
-	assert_int_equal(rig_tick(&rig, 0), 0);
+	rig_load_nothing(&rig, 0);
+	rig_tick(&rig, 0);
+	assert_int_equal(s->standing.position, 0);
 	assert_true(shard_is_quiet(s));
 	rig_happened(&rig, rig_happening(HAPPENED_LOST, 1, 0));
-	assert_int_not_equal(rig_tick(&rig, 0), 0);
+	rig_tick(&rig, 0);
+	assert_int_equal(s->standing.position, 1);
+	assert_true(wants(&until));
+	rig_run(&rig, 1, &died);
+	assert_int_equal(rig_tick(&rig, 1), ASK_TRY);
+	assert_false(wants(&until));
 }
 
 /* ---- timers ------------------------------------------------------------------------------ */

@@ -50,7 +50,7 @@ def tied_corrections_stop_payouts_until_a_later_one_arrives(im: Importer) -> Non
 def corrected_rejections_need_no_decision(im: Importer) -> None:
     send(im, created("again"), amended("again", "03-06", amount=100), created("again"),
          created("pay"), payment("pay", "03-05", 7), payment("pay", "03-05", 700),
-         created("ref"), payment("ref", "03-05", 700),
+         created("ref"), payment("ref", "03-05", 800),
          *(event("payment.refunded", "ref", "03-10", payment_id="03-05", refund_id="03-10",
                  amount=amount) for amount in (2, 200)),
          created("tax", 108, tax_amount=8), amended("tax", "03-06", amount=216),

@@ -195,7 +195,8 @@ def check_payment_in_two_orders(place):
                   for one in paid(source, name, *rest)))
     expect_stops(place, "2026-03", ("payment_duplicated", "bank-1"),
                  ("payment_duplicated", "till-1"))
-    send(place, *(event("order.voided", name, "03-10", None, reason="a test") for name in sales))
+    send(place, *(event("order.voided", name, "03-10", None, reason="a test") | {"source": source}
+                  for name, (source, *_) in sales.items()))
     expect_stops(place, "2026-03")
 
 
