@@ -5,6 +5,7 @@
 #include "common/base/timestamp.h"
 #include "common/codec/event_format.h"
 #include "services/orders/cash/cash_derivation.h"
+#include "services/orders/cash/transfer_source.h"
 #include "services/orders/credits/ledger.h"
 #include "services/orders/events/change.h"
 #include "services/orders/events/milestone_version.h"
@@ -71,22 +72,36 @@ static struct order_transfer *find(const struct order *order, const struct order
 	return named;
 }
 
-/* Returns the newest transfer that has these IDs, with or without an import's suffix. */
+/* A transfer without an import's suffix counts as its own first revision. */
+static bool is_revision_of(const struct order_transfer *t, struct str payment_id,
+                           struct str refund_id)
+{
+	return str_eq(revision_base(t->payment_id), payment_id) &&
+	       str_eq(revision_base(t->refund_id), refund_id);
+}
+
 static const struct order_transfer *find_newest(const struct order_cash *cash,
                                                 struct str payment_id, struct str refund_id)
 {
-	for (uint32_t i = cash->transfers.count; i-- > 0;) {
-		const struct order_transfer *t = &cash->transfers.items[i];
-
-		if (str_eq(revision_base(t->payment_id), payment_id) &&
-		    str_eq(revision_base(t->refund_id), refund_id))
-			return t;
-	}
+	for (uint32_t i = cash->transfers.count; i-- > 0;)
+		if (is_revision_of(&cash->transfers.items[i], payment_id, refund_id))
+			return &cash->transfers.items[i];
 	return NULL;
 }
 
+/* An import can restore a payment that a live source has voided, and a retry must not undo that. */
+static bool repeats_void(const struct order_cash *cash, const struct held *fact)
+{
+	FOR_EACH (const struct order_transfer, t, cash->transfers)
+		if (is_revision_of(t, fact->payment_id, fact->refund_id) && t->removal &&
+		    t->removal->time_ms == fact->time_ms &&
+		    t->removal->source == source_digest(fact->source))
+			return true;
+	return false;
+}
+
 /* A live producer does not know the ID under which an import has corrected a payment, so its
- * refunds and later voids are redirected to that revision. */
+ * refunds and voids are redirected to that revision, as is a payment that agrees with it. */
 static struct held redirect_to_revision(const struct folding *f, const struct order_cash *cash,
                                         struct held fact)
 {
@@ -95,14 +110,16 @@ static struct held redirect_to_revision(const struct folding *f, const struct or
 
 	if (fact.has_as_of_ms || !f->rules->tracks_removal(source_digest(fact.source)) || !named ||
 	    !named->removal || named->removal->source != SOURCE_IMPORT ||
-	    (is_void(&fact) ? fact.time_ms <= named->removal->time_ms : !fact.refund_id.ptr))
+	    (is_void(&fact) && repeats_void(cash, &fact)))
 		return fact;
 	revision = find_newest(cash, fact.payment_id, str_of(NULL, 0));
+	if (!revision || revision->removal ||
+	    (step_of(fact.type) == STEP_PAYMENT && fact.amount_minor != revision->amount_minor))
+		return fact;
 	refund = fact.refund_id.ptr ? find_newest(cash, fact.payment_id, fact.refund_id) : NULL;
 	if (refund && is_void(&fact))
 		fact.refund_id = refund->refund_id;
-	if (!revision->removal)
-		fact.payment_id = revision->payment_id;
+	fact.payment_id = revision->payment_id;
 	return fact;
 }
 
@@ -112,7 +129,7 @@ static bool repeats_imported_refund(const struct order_cash *cash, const struct 
 {
 	const struct order_transfer *refund;
 
-	if (is_void(fact) || str_eq(fact->payment_id, redirected->payment_id))
+	if (step_of(fact->type) != STEP_REFUND || str_eq(fact->payment_id, redirected->payment_id))
 		return false;
 	refund = find_newest(cash, fact->payment_id, fact->refund_id);
 	return refund && !transfer_is_live(refund);
@@ -294,6 +311,19 @@ static bool precedes_retry(const struct folding *f, int64_t known_ms, const stru
 	       business_day(f->ref, fact->time_ms) != business_day(f->ref, known_ms);
 }
 
+/* A live source reports an imported payment that the import has removed without a replacement. */
+static bool contradicts_import(const struct folding *f, const struct order_cash *cash,
+                               const struct order_transfer *t, const struct held *fact)
+{
+	const struct cash_part part = { .transfer = t, .payment_id = t->payment_id };
+	const struct order_transfer *newest = find_newest(cash, t->payment_id, str_of(NULL, 0));
+
+	return step_of(fact->type) == STEP_PAYMENT &&
+	       f->rules->tracks_removal(source_digest(fact->source)) && t->removal && newest &&
+	       newest->removal && newest->removal->source == SOURCE_IMPORT &&
+	       transfer_source_sender(f->order, &part) == SOURCE_UNKNOWN;
+}
+
 /* A transfer that an earlier logic version voided has the order's time instead of its own. */
 static bool reuses_removed_id(const struct folding *f, const struct order_transfer *t,
                               const struct held *fact)
@@ -449,6 +479,8 @@ static struct verdict draft_event(const struct folding *f, const struct held *se
 		return SKIP("payment voided");
 	else if (is_void(fact))
 		TRY_VERDICT(report_void(f, t, fact));
+	else if (contradicts_import(f, &d->cash, t, fact))
+		return REJECT(REASON_PAYMENT_CONFLICT, "/data/payment_id");
 	else if (t->amount_minor || t->deleted)
 		TRY_VERDICT(check_known(f, t, fact));
 	if (fact->has_as_of_ms || !is_void(fact))
