@@ -183,12 +183,13 @@ def check_live_cash_after_an_import(place):
 
 
 def check_payment_in_two_orders(place):
-    """The source `/till` has only these orders, and `/bank` also splits one payment."""
+    """Both sources also split one payment, and `/till` has no other orders."""
     def paid(source, order_id, name, amount=100_00):
         return [one | {"source": source}
                 for one in (order(order_id, "ann"), payment(order_id, name, None, amount=amount))]
 
     sales = {"till-1": ("/till", "t"), "till-2": ("/till", "t"), "bank-1": ("/bank", "u"),
+             "till-3": ("/till", "x", 60_00), "till-4": ("/till", "x", 40_00),
              "bank-2": ("/bank", "u"), "part-1": ("/bank", "v", 60_00),
              "part-2": ("/bank", "v", 40_00), **{f"own-{n}": ("/bank", f"w{n}") for n in range(16)}}
     send(place, *(one for name, (source, *rest) in sales.items()

@@ -29,9 +29,10 @@ struct transfer {
 struct transfer_source {
 	struct str key;
 	unsigned orders;
-	unsigned copies;     /* This counts each transfer whose ID is also in another order. */
+	unsigned copies;     /* The transfers that share an ID, except for split payments. */
 	unsigned last_order; /* This is the number of the latest order that `orders` counts. */
 	bool reuses_ids;
+	bool numbers_transfers; /* An ID is reused for something other than a split payment. */
 };
 
 /* The transfers with one source and ID. */
@@ -42,7 +43,7 @@ struct transfer_copies {
 	struct str_list other_order_ids;
 	unsigned other_count; /* Unlike the list, this keeps growing for a reused ID. */
 	bool is_reused, is_repeated;
-	bool has_equal_amounts, has_equal_values;
+	bool has_equal_amounts, has_equal_values, has_other_time;
 };
 
 /* The payments that have the amount and time of a watched payment. */
@@ -115,6 +116,7 @@ static void add_copy(struct transfer_copies *copies, struct str order_id,
 	    str_list_has(&copies->other_order_ids, order_id))
 		return;
 	copies->other_count++;
+	copies->has_other_time |= first->time_ms != transfer->time_ms;
 	if (copies->is_reused)
 		return;
 	copies->is_reused = !(is_repeated || may_have_moved(first, transfer)) ||
@@ -348,8 +350,11 @@ static void count_copies(const struct moved_transfers *m)
 		if (!copies->other_order_ids.count)
 			continue;
 		source = source_of(m, copies);
-		source->copies += 1 + copies->other_count;
 		source->reuses_ids |= copies->is_reused;
+		if (!copies->has_other_time && !copies->has_equal_amounts)
+			continue;
+		source->copies += 1 + copies->other_count;
+		source->numbers_transfers |= copies->is_reused;
 	}
 }
 
@@ -382,8 +387,8 @@ static bool was_left_open(const struct closing *c, const struct transfer_copies 
 	       str_list_has(&previous->open_orders, copies->other_order_ids.items[0]);
 }
 
-/* Equal versions are enough evidence. Other copies need a source whose IDs are mostly unique, and
- * a single exact copy cannot show the opposite, however few orders the source has. */
+/* Equal versions are enough evidence. Other copies need a source whose IDs are mostly unique. An
+ * exact copy needs only the absence of contrary evidence, because a source may have few orders. */
 static bool has_moved(const struct moved_transfers *m, const struct transfer_copies *copies)
 {
 	const struct transfer_source *source;
@@ -394,7 +399,7 @@ static bool has_moved(const struct moved_transfers *m, const struct transfer_cop
 		return true;
 	source = source_of(m, copies);
 	return source->copies * ORDERS_PER_COPY <= source->orders ||
-	       (source->copies == 2 && copies->has_equal_values);
+	       (copies->has_equal_values && !source->numbers_transfers);
 }
 
 struct rc moved_transfers_report(struct moved_transfers *m, const struct fleet *orders)
