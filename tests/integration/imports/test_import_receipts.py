@@ -139,6 +139,23 @@ def live_events_follow_a_corrected_receipt(im):
                currency="USD")
     im.correct("payment.voided", "x2", payment_id="X-2", reason="bounced")
     must(im.pay().total() - before == -120_00, f"{before}, {im.pay()}")
+    complete = ("--covers", "2020-09", *VOID)
+    rows = ["X-1,x1,2020-09-06,900", "X-2,x2,2020-09-05,900"]
+    for kept in (rows, rows, rows[:1]):  # The new date sends the live refund again.
+        must_lack(load(im, "mixed", "payments", PAYMENTS, kept, {}, *complete))
+
+
+def a_missing_receipt_of_another_source_settles(im):
+    covers, row = ("--covers", "2020-10"), "Y-1,y1,2020-10-05,900"
+    load(im, "ledger", "orders", ORDERS, ["y1,2020-10-01,Ana,900"], {})
+    load(im, "till", "payments", PAYMENTS, [row], {"Ana": 90})
+    for flags, pay, is_open in (((), {}, True), (VOID, {"Ana": -90}, False)):
+        load(im, "till", "payments", PAYMENTS, [], pay, *covers, *flags)
+        must(("y1" in str(ctl.answer(im.place, "items")["items"])) == is_open, flags)
+    ctl.send(im.place, [ctl.event("payment.collected", "y1-live", "y1", payment_id="Y-1",
+                                  amount=900_00, currency="USD")])
+    must("payment_conflict" in str(ctl.answer(im.place, "items")["items"]), "the cash is ignored")
+    load(im, "till", "payments", PAYMENTS, [row, "Y-2,y1,2020-10-09,0"], {"Ana": 90})
 
 
 def the_stop_for_stored_orders_names_payments(im):
@@ -159,6 +176,7 @@ def test():
         a_kept_order_does_not_hide_its_receipt,
         headings_alone_cover_a_period,
         live_events_follow_a_corrected_receipt,
+        a_missing_receipt_of_another_source_settles,
         the_stop_for_stored_orders_names_payments,
     ))
 

@@ -37,6 +37,7 @@ struct absent_transfer {
 	struct absence absence;
 	enum transfer_kind listed_as; /* A negative row of payments is stored as a refund. */
 	bool is_removed;
+	bool is_live; /* Such a refund is tracked only to recognize the copies that an import sends. */
 };
 
 struct tracked_order {
@@ -273,8 +274,13 @@ static void add_transfer(struct deletions *d, const struct message *message,
 	const struct import_record *record = index_find(input, RECORD_ORDER, order_id);
 	struct absent_transfer transfer = { .logged = *logged, .listed_as = listed_as };
 
-	if (!logged->amount_minor || !str_eq(event->source, input->event_source) ||
-	    transfer_is_inferred(logged))
+	if (!logged->amount_minor || transfer_is_inferred(logged) || (first && first->is_live))
+		return;
+	if (!first && logged->kind == TRANSFER_REFUND && !is_import_source(event->source)) {
+		transfer.is_removed = transfer.is_live = true;
+		track_transfer(d, order_id, transfer);
+	}
+	if (!str_eq(event->source, input->event_source))
 		return;
 	if (!d->listings[listed_as].is_mapped && !is_excluded_credit(d, logged)) {
 		/* Correcting a payment sends its refunds again, which must not make them its rows. */
@@ -481,7 +487,7 @@ static void resolve_transfers(const struct deletions *d, const struct tracked_or
 			moves_remove(baseline, index_get(baseline->input, RECORD_ORDER, order->id),
 			             kind, name);
 		else
-			import_assume_for(baseline->context, ASSUMED_PAYMENT, order->id);
+			moves_doubt(baseline, order->id);
 	}
 }
 

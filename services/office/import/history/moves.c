@@ -183,6 +183,13 @@ void moves_remove(struct baseline *baseline, struct import_record *order, enum t
 	past->moved_away = ARENA_COPY(baseline->context->memory, moved);
 }
 
+/* The record makes the import read the order, so that the item ends when its cash is corrected. */
+void moves_doubt(struct baseline *baseline, struct str order_id)
+{
+	index_get(baseline->input, RECORD_ORDER, order_id);
+	import_assume_for(baseline->context, ASSUMED_PAYMENT, order_id);
+}
+
 static void resolve(struct baseline *baseline, enum transfer_kind kind,
                     const struct transfer_parts *transfer)
 {
@@ -193,7 +200,7 @@ static void resolve(struct baseline *baseline, enum transfer_kind kind,
 		if (find_part(transfer->in_files, part->order_id))
 			continue;
 		if (movement == POSSIBLY_MOVED) {
-			import_assume_for(baseline->context, ASSUMED_PAYMENT, part->order_id);
+			moves_doubt(baseline, part->order_id);
 			IMPORT_WARN(baseline->context,
 			            "%s %.*s also counts for order %.*s; if it has moved, import "
 			            "it for that order with an amount of 0",

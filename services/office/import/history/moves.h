@@ -30,4 +30,7 @@ void moves_resolve(struct moves *);
 /* Returns true if the ID is so small that many orders can each have a transfer with it. */
 bool moves_is_instalment_number(struct str name);
 
+/* Opens an item for an order that may have lost a transfer, even if the files lack the order. */
+void moves_doubt(struct baseline *, struct str order_id);
+
 #endif

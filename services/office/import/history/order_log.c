@@ -165,6 +165,7 @@ bool order_log_transfer(const struct event *event, struct logged_transfer *out)
 			.kind = voided->refund_id.ptr ? TRANSFER_REFUND : TRANSFER_PAYMENT,
 			.is_void = true,
 			.is_deletion = voided->has_as_of_ms,
+			.covers_revisions = !is_import_source(event->source),
 			.id = voided->refund_id.ptr ? voided->refund_id : voided->payment_id,
 			.payment_id = voided->payment_id
 		};
@@ -185,11 +186,17 @@ bool transfer_is_inferred(const struct logged_transfer *logged)
 	              logged->kind == TRANSFER_PAYMENT ? INFERRED_PAYMENT : INFERRED_REFUND);
 }
 
+static bool names_id(const struct logged_transfer *later, struct str id, struct str earlier_id)
+{
+	return str_eq(id, earlier_id) ||
+	       (later->covers_revisions && str_eq(id, revision_base(earlier_id)));
+}
+
 bool transfer_supersedes(const struct logged_transfer *later, const struct logged_transfer *earlier)
 {
 	if (!(later->is_void || later->kind == TRANSFER_CREDIT) ||
-	    !str_eq(later->payment_id, earlier->payment_id))
+	    !names_id(later, later->payment_id, earlier->payment_id))
 		return false;
 	return later->kind == TRANSFER_PAYMENT ||
-	       (later->kind == earlier->kind && str_eq(later->id, earlier->id));
+	       (later->kind == earlier->kind && names_id(later, later->id, earlier->id));
 }

@@ -40,8 +40,9 @@ extern const enum section_kind transfer_sections[TRANSFER_KINDS];
 /* What an event says about a payment, refund or credit. */
 struct logged_transfer {
 	enum transfer_kind kind;
-	bool is_void;     /* The event is payment.voided, so it has no amount or date. */
-	bool is_deletion; /* The void is a version, and not a correction. */
+	bool is_void;          /* The event is payment.voided, so it has no amount or date. */
+	bool is_deletion;      /* The void is a version, and not a correction. */
+	bool covers_revisions; /* A live void names a transfer without an import's suffix. */
 	struct str id, payment_id, currency;
 	int64_t amount_minor, at_ms;
 };

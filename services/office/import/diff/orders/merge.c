@@ -266,6 +266,23 @@ static bool was_voided_by_hand(const struct past_transfer *past)
 	       !is_import_source(str_from_c(past->remover));
 }
 
+/* Another source has reported the same amount for a transfer that only imports have removed. */
+static bool is_confirmed_restoration(const struct diff *diff, enum transfer_kind kind,
+                                     struct str name, int64_t amount_minor)
+{
+	bool is_reported = false, is_removed = false;
+
+	for (const struct past_transfer *past = transfers_of(diff); past; past = past->earlier) {
+		if (!is_named(past, kind, name))
+			continue;
+		if (past->remover && !is_own_source(diff->input, past->remover))
+			return false;
+		is_removed |= past->remover != NULL;
+		is_reported |= !past->remover && past->logged.amount_minor == amount_minor;
+	}
+	return is_removed && is_reported;
+}
+
 bool merge_transfer(struct diff *diff, const struct row *row, const struct order *order,
                     enum transfer_kind kind, struct str name, struct dated_amount stored,
                     struct dated_amount wanted)
@@ -292,6 +309,8 @@ bool merge_transfer(struct diff *diff, const struct row *row, const struct order
 	}
 	if (!writer || is_own_source(diff->input, writer) ||
 	    (!stored.amount_minor && !sent.at_ms && is_import_source(str_from_c(writer))))
+		return true;
+	if (!stored.amount_minor && is_confirmed_restoration(diff, kind, name, wanted.amount_minor))
 		return true;
 	change = transfer_change(diff, kind, name, stored, wanted);
 	change.source = writer;
