@@ -27,10 +27,11 @@ DOCKERFILES = {
         RUN cd /opt/kafka && install -d -o 1000 defaults mounted config /var/lib/kafka/data
         USER 1000:1000
         CMD ["sh", "/opt/kafka/start.sh"]""",
+    # Like the official image, this one starts as root and then drops its privileges.
     "redis": """
         RUN install -d -o 999 /data
         WORKDIR /data
-        USER 999:999""",
+        ENTRYPOINT ["setpriv", "--reuid=999", "--regid=999", "--clear-groups"]""",
     "proxy": """
         RUN echo 'user www-data; error_log stderr; events {} http { include conf.d/*.conf; }' \
             >/etc/nginx/nginx.conf

@@ -64,9 +64,15 @@ class Node:
         wait_until(is_done, f"{command} does not succeed")
 
     def isolate(self):
-        for name in ("var/lib", "var/log", "opt"):
+        for name in ("var/lib", "var/log"):
             (self.folder / name).mkdir(parents=True)
             run("mount", "--bind", self.folder / name, f"/{name}")
+        # An overlay keeps the contents of /opt visible, because Python may be installed there.
+        upper, work = self.folder / "opt", self.folder / "opt-work"
+        upper.mkdir()
+        work.mkdir()
+        run("mount", "-t", "overlay", "-o", f"lowerdir=/opt,upperdir={upper},workdir={work}",
+            "overlay", "/opt")
         run("mount", "--make-rshared", "/")
         run("hostname", "node")
         for name, value in KERNEL_SETTINGS.items():

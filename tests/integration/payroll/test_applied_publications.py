@@ -76,7 +76,7 @@ def check_open_month(stage, place):
     expect(tallyctl(place, "period", "close", "2026-03", *accepting("refused"),
                     check=False).returncode, STOPPED)
     ctl.send(place, [ctl.event("order.voided", f"void-{order_id}", order_id, reason="A mistake")
-                     for order_id in ("gone", "settled")])
+                     | {"time": f"{ctl.DAY}T10:00:00Z"} for order_id in ("gone", "settled")])
     expect(close(place, "2026-03", "refused"),
            {"ann": "3000.00", "tom": "7000.00", "meg": "800.00", "cy": "1200.00", "eve": "30.00",
             "fay": "30.00", "partner:acme": "1000.00"})

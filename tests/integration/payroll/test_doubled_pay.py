@@ -103,7 +103,10 @@ def check_sources_with_unique_ids(place):
         *paid_orders("/bank", "06"), *paid_orders("/shop", "06", "payment-1"),
         *paid_orders("/erp", "06"), *paid_order("/erp", "part", "t-060", "06-05", 30_00),
         *paid_order("/erp", "half", "t-061", "06-05")])
-    expect(stops(place, "2026-06"), [])
+    # Equal halves cannot be distinguished from a payment that was sent twice.
+    expect(stops(place, "2026-06"), [("payment_duplicated", "erp-06-1", 100_00)])
+    tallyctl(place, "items", "accept", "--cause", "payment_duplicated", "--until", "2026-06",
+             "--reason", "a split")
     ctl.send(place, [
         *paid_order("/bank", "a-same", "t-060", "06-05"),
         *paid_order("/bank", "a-redated", "t-061", "06-09"),

@@ -189,7 +189,7 @@ def results(site):
 
 def continue_business(site, *causes):
     statuses = [import_file(site, seller).returncode for seller in ("Ann Quill", "Joanna")]
-    ctl.send(site.place, [ctl.refunded(order_id, "a", "late", 5000)
+    ctl.send(site.place, [ctl.refunded(order_id, "a", f"late-{order_id}", 5000)
                           | {"time": "2026-04-02T08:00:00Z"}
                           for order_id in ("o-1", "o-2")], wait=False)
     send_events(site)
