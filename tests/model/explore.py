@@ -81,6 +81,10 @@ MUTANTS = {
     'absent-is-empty': 'a first flush is taken where R is gone but the old entities are not',
 }
 
+# The only known schedule that needs the withdrawal also lets another shard fold during a trial. It
+# passes under `no-pause` alone.
+WITHOUT_PAUSE = frozenset(('no-turns', 'no-pause', 'no-withdrawal'))
+
 # Seeds that showed a mutant; after a change of the model `--mutants` finds new ones. Of the last
 # five it is one in many thousands: `--mutants --runs 50000 NAME`.
 CAUGHT_BY = {
@@ -485,7 +489,7 @@ class Process:
     def fold_batch(self, shard):
         world, rng = self.world, self.world.rng
         behind = shard.position < shard.K
-        if self.trying not in (None, shard) and not {'no-turns', 'no-pause'} & world.mutants:
+        if self.trying not in (None, shard) and not WITHOUT_PAUSE & world.mutants:
             return
         if shard.danger and not behind and not self.may_try(shard):
             return
