@@ -21,7 +21,8 @@ RUN mkdir -p /scripts /tools /demo && cd deploy/docker \
     && install verify.sh /scripts/tally-verify-loop \
     && install demo.sh /tools/tally-demo && cd /src \
     && install --strip build/dist/bin/produce build/dist/bin/reader /tools \
-    && cp -r --parents deploy/demo tests/integration/rig /demo && chmod -R 755 /demo
+    && cp -r --parents deploy/demo tests/integration/rig schemas/out schemas/state /demo \
+    && chmod -R 755 /demo
 
 FROM debian:trixie-slim AS product
 COPY --from=build /out/tallyworks_*.deb /out/tallyworks-dashboard_*.deb /packages/
