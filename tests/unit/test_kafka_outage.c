@@ -4,11 +4,12 @@
  */
 #include <librdkafka/rdkafka.h>
 #include <librdkafka/rdkafka_mock.h>
+#include <stdatomic.h>
 
 #include "common/adapters/kafka/kafka_query.h"
 #include "tests/unit/with_publisher.h"
 
-enum { INIT_PRODUCER_ID = 22, END_TXN = 26 }; /* API keys in Kafka's protocol */
+enum { PRODUCE = 0, INIT_PRODUCER_ID = 22, END_TXN = 26 }; /* API keys in Kafka's protocol */
 
 static rd_kafka_t *host;
 static rd_kafka_mock_cluster_t *mock;
@@ -104,7 +105,54 @@ static void a_query_timeout_replaces_the_handle(void **state)
 	kafka_client_close(&client);
 }
 
+static atomic_bool is_responding, is_destroyed, was_destroyed_during_response;
+
+static rd_kafka_resp_err_t delay_response(rd_kafka_t *, int, const char *, int32_t, int16_t api_key,
+                                          int16_t, int32_t, size_t, int64_t, rd_kafka_resp_err_t,
+                                          void *)
+{
+	if (api_key == PRODUCE) {
+		is_responding = true;
+		nap(300);
+		was_destroyed_during_response = is_destroyed;
+	}
+	return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+static rd_kafka_resp_err_t note_destruction(rd_kafka_t *, void *)
+{
+	is_destroyed = true;
+	return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+static rd_kafka_resp_err_t add_interceptors(rd_kafka_t *rk, const rd_kafka_conf_t *, void *, char *,
+                                            size_t)
+{
+	rd_kafka_interceptor_add_on_response_received(rk, "test", delay_response, NULL);
+	return rd_kafka_interceptor_add_on_destroy(rk, "test", note_destruction, NULL);
+}
+
+/* A response that fences the producer would free the error text of its transaction twice. */
+static void closing_a_producer_waits_for_a_response_in_progress(void **state)
+{
+	struct kafka_client client = { .rk = NULL };
+	rd_kafka_conf_t *conf;
+
+	(void)state;
+	assert_true(rc_ok(kafka_conf_new(&options, &conf)));
+	rd_kafka_conf_interceptor_add_on_new(conf, "test", add_interceptors, NULL);
+	assert_true(rc_ok(kafka_client_open(&client, RD_KAFKA_PRODUCER, conf)));
+	assert_int_equal(rd_kafka_producev(client.rk, RD_KAFKA_V_TOPIC("out"), RD_KAFKA_V_END), 0);
+	for (int waited_ms = 0; !is_responding && waited_ms < WAIT_MS; waited_ms += 5)
+		nap(5);
+	kafka_client_close(&client);
+	assert_true(is_responding && is_destroyed);
+	assert_false(was_destroyed_during_response);
+}
+
 static const struct CMUnitTest tests[] = {
+	cmocka_unit_test_setup_teardown(closing_a_producer_waits_for_a_response_in_progress, begin,
+	                                end),
 	cmocka_unit_test_setup_teardown(a_query_timeout_replaces_the_handle, begin, end),
 	cmocka_unit_test_setup_teardown(a_commit_over_a_broken_connection_is_in_doubt, begin, end),
 };

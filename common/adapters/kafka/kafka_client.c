@@ -344,11 +344,15 @@ struct rc kafka_client_open_admin(struct kafka_client *client, const struct kafk
 	return kafka_client_create(client, RD_KAFKA_CONSUMER, options, configure);
 }
 
+/* librdkafka frees a producer's transaction state before it joins the broker threads, which write
+ * to that state when a produce request fails. The purge therefore waits for those threads. */
 static void destroy_handle(rd_kafka_t *rk)
 {
 	struct watchdog watchdog;
 
 	watchdog_guard_close(&watchdog, "rd_kafka_destroy", DESTROY_LIMIT_MS);
+	if (rd_kafka_type(rk) == RD_KAFKA_PRODUCER)
+		rd_kafka_purge(rk, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
 	rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 	watchdog_stop(&watchdog);
 }
@@ -453,9 +457,6 @@ void kafka_client_close(struct kafka_client *client)
 	if (!client->rk)
 		return;
 	forget(client);
-	if (rd_kafka_type(client->rk) == RD_KAFKA_PRODUCER)
-		rd_kafka_purge(client->rk, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT |
-		                                   RD_KAFKA_PURGE_F_NON_BLOCKING);
 	destroy_handle(client->rk);
 	client->rk = NULL;
 }
