@@ -30,34 +30,6 @@ ONLY_WRITTEN = ('out',)
 # In every other folder, the events come from the users' own producers.
 NOT_PRODUCED = WRITTEN + ('control', 'internal', 'reference', 'envelope')
 FROZEN = ('x-format', 'x-tolerant-since')  # Only the replay of old logs uses these.
-# A wrong result that was put right is no break: a voucher's line has a price below 0.
-CORRECTED = {('state/order', 'lines[].unit_price', 'minimum allows more than readers know')}
-# The field is absent only if a producer omits it, which no release allowed.
-CORRECTED |= {('state/prospect', 'opportunities[].lead_id', 'may be absent, was always there')}
-# These limits are exceeded only by events that earlier releases rejected: orders with more than 256
-# lines, quantities below 1, and large amendments that wait for their order.
-WIDENED = {('state/order', 'lines', 'maxItems allows more than readers know'),
-           ('state/order', 'lines[].quantity', 'minimum allows more than readers know'),
-           ('state/held', 'raw', 'maxLength allows more than readers know'),
-           ('state/held', 'data', 'maxLength allows more than readers know')}
-# Only voided orders and exchanges, which earlier releases rejected, have these values. The pattern
-# of a quantity gained an optional minus sign.
-WIDENED |= {('state/order', 'status', 'enum allows more than readers know'),
-            ('state/order', 'lines[].quantity_milli', 'minimum allows more than readers know'),
-            ('state/order', 'lines[].cost', 'minimum allows more than readers know')}
-WIDENED |= {('orders/' + event, 'lines[].quantity', 'pattern takes less than it did')
-            for event in ('order.created', 'order.amended', 'credit_note.issued')}
-# Only plans that earlier releases rejected have rates above 100% or pay for scores.
-WIDENED |= {(name, 'rate_ppm', 'maximum allows more than readers know')
-            for name in ('out/commission', 'out/commission.accrued', 'out/commission.clawed_back',
-                         'state/line')}
-WIDENED |= {('out/bonus.posted', 'kind', 'enum allows more than readers know')}
-# A list of words became a string whose limits allow all of those words.
-WIDENED |= {('reference/plan.defined', 'components[].basis', limit + ' takes less than it did')
-            for limit in ('minLength', 'maxLength')}
-# Only a tie that earlier logic versions cut at the 64th place makes these lists longer.
-WIDENED |= {('state/contest', path, 'maxItems allows more than readers know')
-            for path in ('ranks', '_.entries', '_.leaders')}
 LOWER = ('minimum', 'minLength', 'minItems')
 UPPER = ('maximum', 'maxLength', 'maxItems')
 EXACT = ('pattern', 'format', 'const')
@@ -159,8 +131,7 @@ def type_faults(name, old, new):
 			continue
 		private = '_' in path.split('.')[:-1] # of a document in Redis: the worker's own
 		for words in field_faults(field, new[path], is_read, is_written and not private):
-			if (name, path, words) not in CORRECTED | WIDENED:
-				yield '%s: %s %s' % (name, path, words)
+			yield '%s: %s %s' % (name, path, words)
 	for path, field in new.items():
 		parent = path.rpartition('.')[0]
 		# Inside something new anything may be required, and of an array there is always an item.
