@@ -81,8 +81,8 @@ MUTANTS = {
     'absent-is-empty': 'a first flush is taken where R is gone but the old entities are not',
 }
 
-# The only known schedule that needs the withdrawal also lets another shard fold during a trial. It
-# passes under `no-pause` alone.
+# Under these mutants, other shards keep folding while one shard tries its records. The only seed
+# known to catch `no-withdrawal` needs that behaviour, and `no-pause` alone does not make it fail.
 WITHOUT_PAUSE = frozenset(('no-turns', 'no-pause', 'no-withdrawal'))
 
 # Seeds that showed a mutant; after a change of the model `--mutants` finds new ones. Of the last

@@ -132,7 +132,8 @@ static rd_kafka_resp_err_t add_interceptors(rd_kafka_t *rk, const rd_kafka_conf_
 	return rd_kafka_interceptor_add_on_destroy(rk, "test", note_destruction, NULL);
 }
 
-/* A response that fences the producer would free the error text of its transaction twice. */
+/* If the producer were destroyed during a failed response, librdkafka would free the transaction's
+ * error message twice. */
 static void closing_a_producer_waits_for_a_response_in_progress(void **state)
 {
 	struct kafka_client client = { .rk = NULL };

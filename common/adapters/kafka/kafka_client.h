@@ -81,7 +81,7 @@ struct rc kafka_client_explain(struct kafka_client *, struct rc);
 /* Where the file of sasl.password has another one than `last`, all open clients of the process log
  * in with it from now on, and it becomes `last`. */
 void kafka_clients_renew(const struct kafka_options *, char last[PASSWORD_BYTES]);
-/* Ends the client at once: nothing is waited for, no group is left in order. */
+/* Destroys the client without delivering its pending records or leaving its group. */
 void kafka_client_close(struct kafka_client *);
 
 /* False: no broker has told it within the time; 0: none so far. */
